@@ -1,8 +1,6 @@
 /*
  * Confirms failures. A failure is real only if the program shows it without simrun's *instruments*: snapshots, profiles
  * and line coverage. So a search repeats the first failure of each group as a *plain* run, which has none of them.
- * Shrinking ends with such a run, so a source may postpone the report of a failure that it shrinks, and save the
- * repetition.
  */
 #include "engine/job.h"
 
@@ -68,7 +66,7 @@ static void make_plain(struct job *job)
 	remove_instruments(&t->cfg, ~0u);
 }
 
-bool confirm_begin(struct engine *en, const struct source *source, struct job *job)
+bool confirm_begin(struct engine *en, struct job *job)
 {
 	struct trial *t = &job->trial;
 
@@ -78,27 +76,6 @@ bool confirm_begin(struct engine *en, const struct source *source, struct job *j
 		return false;
 	if (!instruments_of(t) || job->reached_short_limit || groups_cover(&en->confirmed, &t->res))
 		return false;
-	/* A profile can be the cause of a failure, and shrinking would keep it. */
-	job->was_spared = t->is_unconfirmed = !(instruments_of(t) & (THREAD_PROFILE | STORE_PROFILE)) &&
-					      source->confirms_later && source->confirms_later(source->ctx, t);
-	if (!job->was_spared)
-		make_plain(job);
-	return !job->was_spared;
-}
-
-bool confirm_begin_late(struct engine *en, struct job *job)
-{
-	struct trial *t = &job->trial;
-
-	if (job->was_spared && !t->is_unconfirmed)
-		groups_add(&en->confirmed, t->cfg.seed, &t->res);
-	if (!t->is_unconfirmed)
-		return false;
-	job->was_spared = t->is_unconfirmed = t->kept = t->postponed = t->has_applied = false;
-	plan_clear(&t->applied);
-	buf_reset(&t->command);
-	json_decref(job->header);
-	job->header = NULL;
 	make_plain(job);
 	return true;
 }

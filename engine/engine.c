@@ -1,7 +1,6 @@
 #include "engine/engine.h"
 
 #include "arch/arch.h"
-#include "base/array.h"
 #include "base/mem.h"
 #include "binary/debug_file.h"
 #include "binary/memo.h"
@@ -12,6 +11,7 @@
 #include "masking/of_run.h"
 #include "report/text/status_line.h"
 #include "run/config/switch_spec.h"
+#include "run/result/cost.h"
 #include "run/result/full_disk.h"
 #include "run/sandbox.h"
 #include "store/journal/journal.h"
@@ -40,15 +40,17 @@ struct round {
 	int64_t earlier_ms; /* the time that earlier sources have taken */
 	int64_t started_ms, shown_ms;
 	struct job *ready; /* waits for a lane; or NULL */
-	int64_t ready_ms;  /* since then */
-	struct job **deferred;
-	size_t ndeferred;
 	struct job *costly;  /* see source.set_aside(); or NULL */
 	int64_t costly_debt; /* syscalls that other runs must make before it is resumed */
+
+	/* The command's round has the lanes and the loop. In that round, `command` points to the round itself. */
+	struct round *command;
+	struct side_job *side; /* in the command's round, the side job whose turn it is; or NULL */
+	unsigned signals;      /* the number of signals that the command had got when this round last looked */
 };
 
-/* The round whose source.explain() is running, or NULL. It lends its lanes, of which a process has one set. */
-static struct round *lender;
+/* The command's round while its loop runs, and otherwise NULL. A process has one set of lanes. */
+static struct round *looping;
 
 void engine_use(const struct simulator *simulator)
 {
@@ -63,14 +65,14 @@ static bool may_go_on(const struct engine *en)
 /* ---- the start of a trial ---- */
 
 /*
- * Returns whether the runs of this source of trials must record full stack traces. A source with an explain() function
+ * Returns whether the runs of this source of trials must record full stack traces. A source with side jobs
  * does not need them, because it repeats the failures that it reports, unless -json, -keep or -v shows every run.
  */
 static bool reports_stacks(const struct source *source, const struct run_options *o)
 {
 	if (source->aside)
 		return source->stores;
-	return !source->explain || o->json_path || o->keep || o->cfg.verbose;
+	return !source->side_job || o->json_path || o->keep || o->cfg.verbose;
 }
 
 static struct job *new_job(struct round *r)
@@ -81,7 +83,7 @@ static struct job *new_job(struct round *r)
 	*job = (struct job){.trial = {.index = r->en->started, .cfg = r->en->o->cfg},
 			    .round = r,
 			    .sites = r->en->sites,
-			    .patience = &(lender ?: r)->en->patience,
+			    .patience = &r->command->en->patience,
 			    .is_aside = r->source->aside,
 			    .own_trace = -1};
 	cfg->timeout_s = engine_time_limit_s(r->en->o, r->source->usual_ms);
@@ -121,7 +123,6 @@ static bool take_next(struct round *r)
 	confirm_ban(en, &t->cfg);
 	job_files_attach(en, r->source, job);
 	r->ready = job;
-	r->ready_ms = sweep_now_ms();
 	return true;
 }
 
@@ -129,8 +130,8 @@ static void start(struct round *r, struct job *job)
 {
 	r->running++;
 	job->copies = 0;
-	if (!r->en->o->check && !INPUT_GIVEN((lender ?: r)->en->o, timeout_s))
-		patience_shorten(job, r->source->usual_ms ?: lender ? lender->source->usual_ms : 0);
+	if (!r->en->o->check && !INPUT_GIVEN(r->command->en->o, timeout_s))
+		patience_shorten(job, r->source->usual_ms ?: r->command->source->usual_ms);
 	lanes_start(r->lanes, &job->trial, r->en->o->check && !job->is_copy, &r->en->e);
 }
 
@@ -144,7 +145,7 @@ static unsigned width(const struct round *r)
 
 static bool has_room(const struct round *r)
 {
-	return lanes_busy(r->lanes) < (lender ? lender : r)->en->o->jobs;
+	return lanes_busy(r->lanes) < r->command->en->o->jobs;
 }
 
 static struct job *job_in(const struct round *r, unsigned lane)
@@ -152,29 +153,6 @@ static struct job *job_in(const struct round *r, unsigned lane)
 	struct trial *t = lanes_trial(r->lanes, lane);
 
 	return t ? container_of(t, struct job, trial) : NULL;
-}
-
-/*
- * Returns whether the next trial, r->ready, should wait for a lane that has a snapshot for it. That is so if all such
- * lanes are busy, one of them with a run of the search whose failure `r` is explaining. The trial waits no longer than
- * a whole run would take.
- */
-static bool awaits_snapshot(const struct round *r)
-{
-	bool awaits = false;
-	uint64_t family;
-
-	if (!lender || lender == r || sweep_now_ms() - r->ready_ms >= lender->source->usual_ms)
-		return false;
-	family = snapshots_family(&r->ready->trial.cfg);
-	for (unsigned lane = 0; lane < r->nlanes; lane++) {
-		if (!snapshots_may_serve(lane, family))
-			continue;
-		if (!job_in(r, lane))
-			return false;
-		awaits |= job_in(r, lane)->round == lender;
-	}
-	return awaits;
 }
 
 static int64_t elapsed_ms_at(const struct round *r, int64_t now_ms)
@@ -237,11 +215,6 @@ static void warm_lanes(struct round *r)
 	}
 }
 
-static bool is_paused(const struct round *r)
-{
-	return r->ndeferred && r->ndeferred >= r->source->deferred_max;
-}
-
 /*
  * Schedules r->costly, a run that was stopped and postponed for making too many syscalls, to start next. Does nothing
  * until other runs have made their share of syscalls, or no new trial will start. Such a run may be a livelock, so the
@@ -258,11 +231,11 @@ static void resume_costly(struct round *r)
 
 static void fill_lanes(struct round *r)
 {
-	while (may_go_on(r->en) && !is_paused(r) && r->running < width(r)) {
+	while (may_go_on(r->en) && r->running < width(r)) {
 		close_at_limit(r);
 		resume_costly(r);
 		r->en->lane = first_free_lane(r);
-		if (!has_room(r) || (!r->ready && (r->closed || !take_next(r))) || awaits_snapshot(r))
+		if (!has_room(r) || (!r->ready && (r->closed || !take_next(r))))
 			return;
 		start(r, r->ready);
 		r->ready = NULL;
@@ -344,7 +317,6 @@ static void finish(struct round *r, struct job *job)
 	r->source->result(r->source->ctx, t);
 	ENSURE(!t->dir || r->source->stores);
 	ENSURE(!t->postponed || (t->kept && !r->source->aside));
-	ENSURE(!t->is_unconfirmed || t->postponed);
 	if (!r->source->aside && !t->postponed)
 		count(r, t);
 	if (!r->source->aside)
@@ -353,8 +325,6 @@ static void finish(struct round *r, struct job *job)
 		job_files_store(en, job);
 	if (!r->source->aside && !t->postponed)
 		report(r, t);
-	if (t->is_unconfirmed && stops_search(r->source, t)) /* as count() will */
-		drop_trials(r, t->index);
 	if (!t->kept)
 		release(r, job);
 	drop_trials(r, r->drop_from);
@@ -365,12 +335,7 @@ void engine_settle(struct engine *en, struct trial *t)
 	struct job *job = container_of(t, struct job, trial);
 	struct round *r = job->round;
 
-	ENSURE(t->kept && r == lender && r->en == en);
-	if (confirm_begin_late(en, job)) {
-		job_files_attach(en, r->source, job);
-		start(r, job);
-		return;
-	}
+	ENSURE(t->kept && r == looping && r->en == en);
 	if (t->postponed) {
 		count(r, t);
 		report(r, t);
@@ -379,9 +344,25 @@ void engine_settle(struct engine *en, struct trial *t)
 	drop_trials(r, r->drop_from);
 }
 
-static bool is_deferred(const struct round *r, const struct job *job)
+static void add_run(struct spent *spent, const struct trial *t)
 {
-	return r->source->defers && r->source->defers(r->source->ctx, &job->trial);
+	constexpr uint64_t US_PER_S = 1000000;
+
+	spent->runs++;
+	/* A run that computes without end makes few syscalls, and the host's speed decides how many. */
+	spent->cost_us += t->timed_out ? (uint64_t)t->cfg.timeout_s * US_PER_S : run_cost_us(&t->res);
+	spent->real_ms += t->res.real_ms;
+}
+
+/* Charges the run that has just ended to the search or to explaining, and to its side job if it has one. */
+static void charge(const struct job *job)
+{
+	struct round *command = job->round->command;
+	const bool is_side = job->round != command;
+
+	add_run(is_side || job->suspect ? &command->en->explaining : &command->en->searching, &job->trial);
+	if (is_side)
+		add_run(&command->side->spent, &job->trial);
 }
 
 /*
@@ -394,6 +375,7 @@ static void run_ended(struct job *job)
 
 	r->running--;
 	patience_restore(job);
+	charge(job);
 	r->costly_debt = patience_debt(r->costly_debt, job);
 	if (job->is_copy) {
 		release(r, job);
@@ -409,29 +391,14 @@ static void run_ended(struct job *job)
 		r->source->set_aside(r->source->ctx, &job->trial);
 		patience_resume(r->en, job);
 		start(r, job);
-	} else if (confirm_begin(r->en, r->source, job)) {
+	} else if (confirm_begin(r->en, job)) {
 		job_files_attach(r->en, r->source, job);
 		start(r, job);
 	} else {
 		if (job->suspect)
 			confirm_end(r->en, r->source, job);
-		if (is_deferred(r, job))
-			ARRAY_APPEND(r->deferred, r->ndeferred, job);
-		else
-			finish(r, job);
+		finish(r, job);
 	}
-}
-
-static void finish_deferred(struct round *r)
-{
-	size_t left = 0;
-
-	for (size_t i = 0; i < r->ndeferred; i++)
-		if (is_deferred(r, r->deferred[i]))
-			r->deferred[left++] = r->deferred[i];
-		else
-			finish(r, r->deferred[i]);
-	r->ndeferred = left;
 }
 
 /* ---- all trials of a source ---- */
@@ -450,11 +417,6 @@ static void show_position(struct round *r)
 	buf_clear(&position);
 }
 
-static void note_time(struct round *r)
-{
-	r->en->tally.elapsed_ms = elapsed_ms_at(r, sweep_now_ms());
-}
-
 static void show_progress(struct round *r)
 {
 	const int64_t now = sweep_now_ms();
@@ -465,71 +427,114 @@ static void show_progress(struct round *r)
 	}
 }
 
-/*
- * Calls source.explain(), which investigates failures with further runs, until it has no more work. Those runs borrow
- * the lanes of `r`. It does so even after a signal or an error, so that every failure that was seen is reported.
- */
-static void explain(struct round *r)
+/* Drops the trials that are of no interest any more. After a signal or an error, that is all of them. */
+static void drop_unwanted(struct round *r)
 {
-	if (!r->source->explain)
-		return;
-	ENSURE(!lender);
-	lender = r;
-	while (r->source->explain(r->source->ctx)) {
-		note_time(r);
-		finish_deferred(r);
+	drop_trials(r, may_go_on(r->en) ? r->drop_from : 0);
+}
+
+/* Starts as many of the round's trials as may run now. Returns false if the round has none left. */
+static bool advance(struct round *r)
+{
+	drop_unwanted(r);
+	fill_lanes(r);
+	if (!may_go_on(r->en)) /* a trial that could not be started holds its lane too */
+		drop_trials(r, 0);
+	return r->running || r->ready || r->costly || (!r->closed && may_go_on(r->en));
+}
+
+/*
+ * Lets the side jobs work in the order that the source chooses, until one needs a run or the source chooses none. A
+ * signal ends the wait of every side job, but each may then ask for further runs, to store what it has found.
+ */
+static void serve_side_jobs(struct round *r)
+{
+	const struct source *source = r->source;
+
+	while (source->side_job) {
+		struct round *own;
+
+		if (may_go_on(r->en))
+			close_at_limit(r);
+		r->side = r->side ?: source->side_job(source->ctx, r->closed || !may_go_on(r->en));
+		if (!r->side)
+			return;
+		own = r->side->round;
+		if (own && own->signals != r->signals)
+			own->en->tally.signal = r->en->tally.signal;
+		if (own && advance(own))
+			return;
+		side_job_resume(r->side);
+		r->side = NULL;
 	}
-	lender = NULL;
-	ENSURE(!r->ndeferred);
 }
 
-/*
- * Keeps a search going while a second engine explains one of its failures: starts further trials of the search in free
- * lanes, and shows its progress. It is called only while the second engine waits, so the lane that its last trial has
- * left stays free for its next one.
- */
-static void serve_lender(void)
+/* Gives the free lanes to side jobs and to the source. Returns false if neither has any work left. */
+static bool deal_lanes(struct round *r)
 {
-	fill_lanes(lender);
-	if (!may_go_on(lender->en)) /* a trial that could not be started would hold its lane for ever */
-		drop_trials(lender, 0);
-	show_progress(lender);
+	bool has_trials;
+
+	drop_unwanted(r);
+	serve_side_jobs(r);
+	has_trials = advance(r);
+	if (!r->running) /* the source may have ended just now */
+		serve_side_jobs(r);
+	return has_trials || r->side;
 }
 
-static void run_round(struct round *r)
+static void note_signal(struct round *r, int number)
+{
+	r->en->tally.signal = number;
+	r->signals++;
+	if (number == SIGINT && !r->en->o->cfg.gdb)
+		show_position(r);
+}
+
+/* Waits for a run to end or for a signal, but for a quarter of a second at most, and handles that. */
+static void handle_news(struct round *r)
 {
 	struct engine *en = r->en;
+	const int64_t began_ms = sweep_now_ms();
+	struct trial *t = NULL;
+	int number = 0;
 
-	for (fill_lanes(r); may_go_on(en) && (r->running || r->ready || r->costly || !r->closed); fill_lanes(r)) {
-		struct trial *t;
+	/* A closed pipe ends a command of many runs, but only after the one run that a report needs. */
+	if (!en->tally.signal && !r->source->aside && r->source->count > 1 && en->tally.done)
+		number = closed_pipe_signal();
+	if (!number)
+		t = lanes_wait(r->lanes, &number);
+	en->tally.elapsed_ms = elapsed_ms_at(r, sweep_now_ms());
+	en->held_ms += r->running ? 0 : sweep_now_ms() - began_ms;
+	if (number)
+		note_signal(r, number);
+	if (t)
+		run_ended(container_of(t, struct job, trial));
+}
 
-		if (lender)
-			serve_lender();
-		else
+/* Is the one loop, which makes the runs of the command's round and of all side jobs. */
+static void run_round(struct round *r)
+{
+	ENSURE(!looping);
+	looping = r;
+	while (deal_lanes(r)) {
+		if (!r->side)
 			warm_lanes(r);
-		/* A closed pipe ends a command of many runs, but only after the one run that a report needs. */
-		if (!en->tally.signal && !r->source->aside && r->source->count > 1 && en->tally.done)
-			en->tally.signal = closed_pipe_signal();
-		if (!may_go_on(en))
-			break;
-		t = lanes_wait(r->lanes, &en->tally.signal);
-		note_time(r);
-		if (lender)
-			note_time(lender);
-		if (t)
-			run_ended(container_of(t, struct job, trial));
-		explain(r);
-		drop_trials(r, r->drop_from); /* those past their deadline */
 		show_progress(r);
+		handle_news(r);
 	}
-	if (lender && en->tally.signal) {
-		lender->en->tally.signal = en->tally.signal;
-		drop_trials(lender, 0);
-	}
-	if (en->tally.signal == SIGINT && !en->o->cfg.gdb)
-		show_position(r);
-	drop_trials(r, 0);
-	free(r->deferred);
+	looping = NULL;
+}
+
+/* Hands the round of the current side job to the loop, and returns when that has made all its runs. */
+static void await_round(struct round *r)
+{
+	r->command = looping;
+	r->lanes = looping->lanes;
+	r->nlanes = looping->nlanes;
+	r->signals = looping->signals;
+	side_job_current()->round = r;
+	side_job_suspend();
+	ENSURE(!r->running && !r->ready && !r->costly);
 }
 
 /* Loads once what every supervisor inherits: the busy-wait sites and the analysis cache. */
@@ -553,7 +558,7 @@ static void prepare_round(struct engine *en, const struct source *source)
 
 bool engine_run(struct engine *en, const struct source *source)
 {
-	struct round r = {.en = en, .source = source, .drop_from = UINT64_MAX};
+	struct round r = {.en = en, .source = source, .drop_from = UINT64_MAX, .command = &r};
 
 	if (json_is_string(en->o->cfg.switches))
 		switch_auto_profile(en);
@@ -562,13 +567,11 @@ bool engine_run(struct engine *en, const struct source *source)
 	prepare_round(en, source);
 	r.earlier_ms = en->tally.elapsed_ms;
 	r.started_ms = r.shown_ms = sweep_now_ms();
-	if (lender) {
-		r.lanes = lender->lanes;
-		r.nlanes = lender->nlanes;
-		run_round(&r);
+	if (side_job_current()) {
+		await_round(&r);
 		return may_go_on(en);
 	}
-	r.nlanes = source->explain ? (unsigned)en->o->jobs : width(&r);
+	r.nlanes = source->side_job ? (unsigned)en->o->jobs : width(&r);
 	r.lanes = lanes_open(engine_simulator, r.nlanes, &en->e);
 	if (!r.lanes)
 		return false;
@@ -660,9 +663,9 @@ int engine_close(struct engine *en)
 	struct last_line last = {0};
 	int status;
 
-	if (!lender && en->more_tests && may_go_on(en))
+	if (!looping && en->more_tests && may_go_on(en))
 		snapshots_end_test();
-	else if (!lender)
+	else if (!looping)
 		snapshots_end();
 	if (*en->e.msg) {
 		reporter_message(&en->reporter, "%s", en->e.msg);

@@ -9,6 +9,7 @@
 #define ENGINE_ENGINE_H
 
 #include "engine/lanes.h"
+#include "engine/side_job.h"
 #include "engine/threads/knowledge.h"
 #include "report/report_run.h"
 #include "trial/settings.h"
@@ -38,21 +39,13 @@ struct source {
 	/* Shows the progress with status_line_show(). May be NULL. */
 	void (*progress)(void *ctx);
 	/*
-	 * Does one piece of work that needs further runs, and returns false if there was none. It may run other
-	 * engines. Their trials go first, and this source keeps the remaining lanes, so its other functions are called
-	 * meanwhile. May be NULL.
+	 * Returns the side job that is to get the next free lane, or NULL to leave the lanes to this source's trials. One
+	 * side job has runs at a time. With `is_last`, no further trial starts, and the function must return a job as long
+	 * as it has one. That also holds after a signal or an error, so that every failure is reported. May be NULL.
 	 */
-	bool (*explain)(void *ctx);
-	/*
-	 * Returns whether explain() is going to repeat the trial's failure in a plain run, so that the engine need not
-	 * confirm it. result() must then postpone the trial. May be NULL.
-	 */
-	bool (*confirms_later)(void *ctx, const struct trial *t);
+	struct side_job *(*side_job)(void *ctx, bool is_last);
 	/* Returns whether a pin of -known has the symptom of this failure. May be NULL. */
 	bool (*knows)(void *ctx, const struct run_result *res);
-	/* Returns whether the trial must be kept from result() until explain() has done more. May be NULL. */
-	bool (*defers)(void *ctx, const struct trial *t);
-	size_t deferred_max; /* no trial starts while this many are deferred */
 	/*
 	 * Receives the partial result of a trial that has reached cfg.until_calls, and that the engine will run to its
 	 * end later. The engine postpones one such trial at a time; result() gets the others as they are. May be NULL
@@ -84,6 +77,9 @@ struct engine {
 	struct err e;    /* ends the command; sources may set it too */
 	bool more_tests; /* engine_close() leaves the snapshots that other tests can use; the caller ends those */
 	unsigned lane;   /* for source.next(): the free lane that the trial is likely to get */
+	struct spent searching;  /* the sources' own trials */
+	struct spent explaining; /* the runs of side jobs, and those that confirm a failure */
+	int64_t held_ms;         /* the wall-clock time in which only a side job had a run */
 
 	/* Private. */
 	struct journal *journal;
@@ -112,13 +108,14 @@ void engine_use(const struct simulator *simulator);
 int engine_open(struct engine *en, struct run_options *o, enum report_style style);
 /* Makes the engine record its runs in a shard's journal, and writes the journal's header. `journal` may be NULL. */
 void engine_keep_journal(struct engine *en, struct journal *journal);
-/* Runs the source's trials, -j at a time. Returns false if a signal or an error has ended the command. */
+/*
+ * Runs the source's trials, -j at a time. Returns false if a signal or an error has ended the command. A side job
+ * passes an engine of its own, for its options and its errors, and its trials use the lanes of the command's engine.
+ */
 bool engine_run(struct engine *en, const struct source *source);
 /*
- * Finishes a trial that source.result() has held back by setting trial.kept; call it from source.explain(). Counts and
- * reports the trial if that was postponed, and releases it. Its run directory was written when its run ended. If its
- * failure is still unconfirmed, the trial is instead repeated without snapshots, profiles or line coverage, and
- * source.result() gets that run as well.
+ * Finishes a trial that source.result() has held back by setting trial.kept; call it from a side job. Counts and reports
+ * the trial if that was postponed, and releases it. Its run directory was written when its run ended.
  */
 void engine_settle(struct engine *en, struct trial *t);
 /* Moves the engine's error to *e, for a caller that reports it in its own way. Returns whether there was one. */

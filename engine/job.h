@@ -23,7 +23,6 @@ struct job {
 	struct run_config before_exit_check;
 	bool had_completed_setup; /* the run that has asked for it */
 	unsigned exit_checks;     /* the number of such runs so far */
-	bool was_spared;          /* its confirmation was skipped, because of source.confirms_later() */
 
 	struct patience *patience; /* of the command's engine */
 	bool is_aside;
@@ -124,13 +123,7 @@ void confirm_ban(const struct engine *en, struct run_config *cfg);
  * Returns whether the job's failure must be confirmed by repeating the run without snapshots, profiles or line
  * coverage. If so, turns the job into that repetition, which has no files attached yet.
  */
-bool confirm_begin(struct engine *en, const struct source *source, struct job *job);
-/*
- * Like confirm_begin(), for a failure that its source had promised to confirm, and now hands back with engine_settle().
- * If the source has not confirmed it, turns the job into a repetition without snapshots, profiles or line coverage, and
- * returns true.
- */
-bool confirm_begin_late(struct engine *en, struct job *job);
+bool confirm_begin(struct engine *en, struct job *job);
 /*
  * Compares the finished repetition that confirm_begin() set up with the original failure, and warns if the failure is
  * gone. The repetition's result stays as the trial's.

@@ -38,7 +38,7 @@ void reporter_announce(struct reporter *r, const struct trial *t)
 {
 	struct buf heading = {0};
 
-	if (map_increment(&r->announced, t->run) > 1 || r->o->quiet)
+	if (r->o->quiet)
 		return;
 	find_heading_of_run(&t->res, &heading);
 	reporter_message(r, "run %" PRIu64 " failed (%s); to see it now: %s", t->run, heading.data, t->command.data);

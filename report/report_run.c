@@ -277,7 +277,6 @@ bool reporter_clear(struct reporter *r)
 	buf_clear(&r->pass.next_command);
 	strvec_clear(&r->pass.notes);
 	strvec_clear(&r->pass.blocked);
-	map_clear(&r->announced);
 	groups_clear(&r->groups);
 	groups_clear(&r->gave_up);
 	console_clear(&r->culprit.hints);

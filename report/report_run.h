@@ -89,7 +89,6 @@ struct reporter {
 	} culprit; /* the first run that did not pass, or was looked for; if there is none, it has no commands */
 
 	/* What has been printed. */
-	struct map announced; /* the runs that reporter_announce() has named */
 	uint64_t nverdicts;   /* of a sweep's runs */
 	bool said_why_slow;
 };
@@ -127,7 +126,7 @@ void reporter_end(struct reporter *r, const struct tally *tally);
 void reporter_message(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* Adds a warning about the whole command to its closing text and its page. */
 void reporter_warn(struct reporter *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
-/* Names a failed run of a hunt, which has a run directory, in one line on stderr. Does nothing the second time. */
+/* Names a failed run of a hunt, which has a run directory, in one line on stderr. */
 void reporter_announce(struct reporter *r, const struct trial *t);
 /* Says where an interrupted run stood. It prints nothing for an empty text. */
 void reporter_position(struct reporter *r, const struct buf *position);

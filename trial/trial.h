@@ -37,9 +37,8 @@ struct trial {
 	bool switched;    /* it had thread switches or stalls */
 
 	/* For a source that needs further runs to understand this one; see engine_settle(). */
-	bool kept;           /* the engine does not release it */
-	bool postponed;      /* the engine does not count or report it yet */
-	bool is_unconfirmed; /* after source.confirms_later(), until the source has seen a plain run fail alike */
+	bool kept;      /* the engine does not release it */
+	bool postponed; /* the engine does not count or report it yet */
 
 	/* What the source adds for the reports. Each may be zero. */
 	bool known;          /* its failure is an accepted one, and does not fail the command */

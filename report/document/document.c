@@ -4,6 +4,13 @@
 
 #include <stdlib.h>
 
+unsigned document_search_percent(uint64_t search_us, uint64_t explaining_us)
+{
+	const uint64_t all_us = search_us + explaining_us;
+
+	return (unsigned)((100 * search_us + all_us / 2) / all_us);
+}
+
 const char *document_unit(const struct document *d)
 {
 	return d->kind == DOCUMENT_SWEEP && !d->numbers_runs ? "seed" : "run";

@@ -156,6 +156,8 @@ struct document {
 	struct buf unreached_json; /* the line of -unreached */
 };
 
+/* Returns the search's share of these two costs, of which at least one is positive. */
+unsigned document_search_percent(uint64_t search_us, uint64_t explaining_us);
 /* Returns the word by which the document counts runs: "run" or "seed". */
 const char *document_unit(const struct document *d);
 /* Returns the number of finds with this status. Known finds that no run has shown are not counted. */

@@ -55,8 +55,13 @@ static void add_facts(const struct document *d, struct buf *b)
 	duration_print(d->elapsed_ms / step_ms * step_ms * 1000000, took, sizeof took);
 	if (gmtime_r(&now, &tm))
 		strftime(date, sizeof date, next_ms ? "%F %T UTC" : "%F %R UTC", &tm);
-	buf_addf(b, "<p class=\"facts dim\">%s wall-clock time · %s %s · simrun %s</p>\n", took,
-		 next_ms ? "last written" : "ended", date, build_version());
+	buf_addf(b, "<p class=\"facts dim\">%s wall-clock time · ", took);
+	if (d->page.explaining_us) {
+		const unsigned percent = document_search_percent(d->page.search_us, d->page.explaining_us);
+
+		buf_addf(b, "%u%% of the cost went to searching and %u%% to explaining · ", percent, 100 - percent);
+	}
+	buf_addf(b, "%s %s · simrun %s</p>\n", next_ms ? "last written" : "ended", date, build_version());
 	if (next_ms)
 		buf_addf(b,
 			 "<p class=\"panel alert\" id=\"draft\" data-due=\"%" PRId64 "\">"

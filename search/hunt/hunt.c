@@ -32,12 +32,6 @@ enum { REFRESH_MS = 1000, REFRESH_COST_FACTOR = 20 };
  */
 enum { OTHER_SEEDS = SEEDS_BEFORE_NOISE - 1 };
 
-/*
- * The search pauses once so many repetitions of unexplained failures wait, besides one for each job, because searching
- * on is then of little use.
- */
-enum { REPETITIONS_MAX = 8 };
-
 enum { TEST_NAME_MAX = 48 };
 
 /* Lets a shard load what other shards have added to the corpus, if that is due. */
@@ -87,7 +81,7 @@ static enum source_answer next(void *ctx, uint64_t n, struct trial *t)
 	struct hunt *h = ctx;
 	struct search *search;
 
-	if (h->explains && (h->baseline || !triage_is_beside_search(&h->triage)))
+	if (h->baseline || queue_holds_search(&h->triage))
 		return SOURCE_WAIT;
 	if (h->en.tally.enough)
 		return SOURCE_END;
@@ -260,7 +254,7 @@ static void result(void *ctx, struct trial *t)
 	if (!h->o->watcher)
 		reach_add_run(&h->en.reporter.reach, t);
 	costly_learn(&h->costly, t, h->o->watcher ? NULL : dir); /* a watcher only counts unfinished runs */
-	triage_count_avoided(&h->triage, t);
+	triage_count_run(&h->triage, t);
 	/* Give a failure to triage and to the corpus. */
 	if (outcome_is_bad(&t->res) && triage_add(&h->triage, t, dir) && search_profile(h->search))
 		stored_failures_keep(search_stored_failures(h->search), t);
@@ -425,74 +419,54 @@ static void compare_conversations(struct hunt *h)
 	}
 	spent_ms = sweep_now_ms() - began_ms;
 	h->en.tally.elapsed_ms += spent_ms;
-	h->held_ms += spent_ms;
+	h->en.held_ms += spent_ms;
 }
 
-/*
- * Does one step of explaining the hunt's failures, and returns false if none is left. A step tries a failed first run
- * under other seeds, examines or shrinks a failed run, or stores a find's messages.
- */
-static bool explain_next(struct hunt *h)
-{
-	struct trial *t;
-
-	if (h->baseline) {
-		try_other_seeds(h);
-		if (h->o->aim)
-			try_other_timing(h);
-		free(h->baseline);
-		h->baseline = NULL;
-		return true;
-	}
-	h->triage.search_ended = search_state(h->search) == SEARCH_BASELINE;
-	t = triage_examine(&h->triage);
-	if (t)
-		engine_settle(&h->en, t);
-	if (t || triage_resume(&h->triage))
-		return true;
-	if (h->completed == h->triage.finds.n)
-		return false;
-	add_conversation(h, h->triage.finds.v[h->completed++]);
-	return true;
-}
-
-static bool explain(void *ctx)
+/* Is the side job that tries a failed run without faults under other seeds. */
+static void retry_baseline(void *ctx)
 {
 	struct hunt *h = ctx;
-	const int64_t before_ms = h->en.tally.elapsed_ms;
-	const uint64_t started = h->triage.started;
-	bool worked;
 
-	hunt_watch(h);
-	h->explains = true;
-	worked = explain_next(h);
-	h->explains = false;
-	if (worked)
-		h->explained_ms = h->en.tally.elapsed_ms;
-	if (h->triage.started == started)
-		h->held_ms += h->en.tally.elapsed_ms - before_ms;
-	return worked;
+	try_other_seeds(h);
+	if (h->o->aim)
+		try_other_timing(h);
+	free(h->baseline);
+	h->baseline = NULL;
+	h->chore = NULL;
 }
 
-/*
- * Returns whether the repetition that confirms this failure may be put off until the failure is shrunk. It may not in a
- * shard, or if another command such as `simrun flaky` runs the hunt, because those must get a failure at once.
- */
-static bool confirms_later(void *ctx, const struct trial *t)
+/* Is the side job that stores the messages of the next find. */
+static void complete_find(void *ctx)
 {
-	const struct hunt *h = ctx;
+	struct hunt *h = ctx;
 
-	return !h->journal && !h->o->watcher && triage_would_shrink(&h->triage, t);
+	add_conversation(h, h->triage.finds.v[h->completed++]);
+	h->chore = NULL;
+}
+
+/* Chooses the next work beside the search; this is the callback source.side_job(). The hunt's own work goes first. */
+static struct side_job *side_job(void *ctx, bool is_last)
+{
+	struct hunt *h = ctx;
+	struct side_job *job;
+
+	hunt_watch(h);
+	h->triage.search_ended = search_state(h->search) == SEARCH_BASELINE && !h->baseline;
+	if (!h->chore && h->baseline)
+		h->chore = side_job_new(retry_baseline, h);
+	else if (!h->chore && h->completed < h->triage.finds.n)
+		h->chore = side_job_new(complete_find, h);
+	if (h->chore)
+		h->triage.current = NULL;
+	job = h->chore ?: queue_choose(&h->triage, is_last);
+	if (job)
+		h->explained_ms = h->en.tally.elapsed_ms;
+	return job;
 }
 
 static bool knows(void *ctx, const struct run_result *res)
 {
 	return finds_know(&((struct hunt *)ctx)->triage.finds, res);
-}
-
-static bool defers(void *ctx, const struct trial *t)
-{
-	return triage_defers(&((struct hunt *)ctx)->triage, t);
 }
 
 /* ---- the whole ---- */
@@ -541,13 +515,9 @@ static int hunt(struct hunt *h)
 				    .result = result,
 				    .release = release,
 				    .progress = hunt_show_progress,
-				    .explain = explain,
-				    .confirms_later = confirms_later,
+				    .side_job = side_job,
 				    .knows = knows,
-				    .defers = defers,
 				    .set_aside = set_aside,
-				    /* Each run that a pin file may accept needs further runs, also after -for. */
-				    .deferred_max = o->jobs + (h->o->known ? 0 : REPETITIONS_MAX),
 				    .count = seeds_count(&o->seeds),
 				    .for_ms = o->for_s * 1000,
 				    .stores = true,

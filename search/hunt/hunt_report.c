@@ -69,22 +69,42 @@ static void warn_of_long_last_run(struct hunt *h)
  * Appends which failure is being examined or shrunk, for the status line. The symptom comes last, because a terminal
  * cuts the line. If standard error is no terminal, the symptom is left to the final report.
  */
-static void describe_explaining(const struct triage *tr, struct buf *out)
+static void describe_explaining(const struct exam *x, struct buf *out)
 {
 	if (!isatty(STDERR_FILENO)) {
 		buf_adds(out, "a failure, by repeating its run with simpler faults");
 		return;
 	}
-	if (!tr->shrinking) {
-		buf_addf(out, "run %" PRIu64 ": ", tr->examined->run);
-		find_heading_of_run(&tr->examined->res, out);
+	if (!x->shrinking) {
+		buf_addf(out, "run %" PRIu64 ": ", x->t->run);
+		find_heading_of_run(&x->t->res, out);
 		return;
 	}
-	buf_addf(out, "(try %" PRIu64, tr->progress.runs + 1);
-	if (tr->progress.recorded_faults)
-		buf_addf(out, ", %zu/%zu faults", tr->progress.faults, tr->progress.recorded_faults);
+	buf_addf(out, "(try %" PRIu64, x->progress.runs + 1);
+	if (x->progress.recorded_faults)
+		buf_addf(out, ", %zu/%zu faults", x->progress.faults, x->progress.recorded_faults);
 	buf_adds(out, ") ");
-	find_heading(&tr->shrinking->record.failure, false, out);
+	find_heading(&x->shrinking->record.failure, false, out);
+}
+
+/* Returns the examination to show in the status line: the one whose turn it is, or else one that has begun; or NULL. */
+static const struct exam *shown_exam(const struct triage *tr)
+{
+	for (size_t i = 0; !tr->current && i < tr->nexams; i++)
+		if (tr->exams[i]->job)
+			return tr->exams[i];
+	return tr->current;
+}
+
+void hunt_describe_cost(struct hunt *h)
+{
+	h->en.reporter.document.page.search_us = h->en.searching.cost_us;
+	h->en.reporter.document.page.explaining_us = h->en.explaining.cost_us;
+}
+
+static unsigned search_percent(const struct hunt *h)
+{
+	return document_search_percent(h->en.searching.cost_us, h->en.explaining.cost_us);
 }
 
 /* Appends the counts of the progress line. They include the failed runs that wait to be confirmed or explained. */
@@ -92,16 +112,18 @@ static void add_counts(const struct hunt *h, struct buf *out)
 {
 	const struct triage *tr = &h->triage;
 	const size_t finds = finds_failures(&tr->finds);
-	uint64_t waiting = tr->examined && tr->examined->postponed, runs, failed;
+	uint64_t waiting = 0, runs, failed;
 
-	for (size_t i = 0; i < tr->nqueued; i++)
-		waiting += tr->queue[i]->postponed;
+	for (size_t i = 0; i < tr->nexams; i++)
+		waiting += tr->exams[i]->t->postponed;
 	runs = h->en.tally.done + waiting;
 	failed = tally_bad(&h->en.tally) + waiting;
 	buf_addf(out, "%" PRIu64 " run%s", runs, runs == 1 ? "" : "s");
 	buf_addf(out, "  %" PRIu64 " failed", failed);
 	if (finds > 1)
 		buf_addf(out, "  %zu distinct failures", finds);
+	if (h->en.explaining.runs)
+		buf_addf(out, "  %u%% spent on searching", search_percent(h));
 }
 
 /* Shows the status line. Only -for gives it a countdown, because an estimate from -runs would rise with every find. */
@@ -115,15 +137,15 @@ void hunt_show_progress(void *ctx)
 	hunt_watch(h);
 	if (h->baseline) {
 		buf_addf(&text, "the run without faults fails; trying seed %" PRIu64, h->seed + h->other_seeds);
-	} else if (h->triage.examined || h->triage.shrinking) {
+	} else if (shown_exam(&h->triage)) {
 		add_counts(h, &text);
 		buf_adds(&text, "  explaining ");
-		describe_explaining(&h->triage, &text);
+		describe_explaining(shown_exam(&h->triage), &text);
 	} else if (!tally->done) {
 		warn_of_long_first_run(h);
 		buf_adds(&text, "profiling a run without faults");
 	} else {
-		if (!h->explains)
+		if (!h->chore)
 			warn_of_long_last_run(h);
 		add_counts(h, &text);
 		buf_addf(&text, "  last saw new behaviour %" PRId64 " s ago",
@@ -186,9 +208,9 @@ static void describe_search(struct hunt *h, struct reporter *r, struct buf *out)
 		buf_addf(out, "%" PRIu64 " behaviour%s seen, the last new one in run %" PRIu64 "%s\n",
 			 turns_behaviours(h->turns), turns_behaviours(h->turns) == 1 ? "" : "s", h->last_new_run,
 			 learns ? "; a longer hunt would see more" : "");
-	if (h->triage.runs && verbose)
-		buf_addf(out, "shrinking and remedies took %" PRIu64 " further run%s\n", h->triage.runs,
-			 h->triage.runs == 1 ? "" : "s");
+	if (h->en.explaining.runs && verbose)
+		buf_addf(out, "explaining took %" PRIu64 " further run%s, and %u%% of the hunt's cost\n",
+			 h->en.explaining.runs, h->en.explaining.runs == 1 ? "" : "s", 100 - search_percent(h));
 }
 
 static void conclude_memory(struct hunt *h, struct reporter *r, struct buf *out)
@@ -230,6 +252,7 @@ void hunt_conclude(struct hunt *h)
 	struct err e = {0};
 
 	hunt_measure(h);
+	hunt_describe_cost(h);
 	map_clear(&h->watch.told);
 	if (search_state(h->search) != SEARCH_BASELINE) {
 		pace_describe_shortfall(&h->pace, &h->o->run, tally, search_has_targets(h->search), &alerts);
@@ -260,6 +283,6 @@ void hunt_conclude(struct hunt *h)
 		journal_add_find(h->journal, find_json(finds->v[i]));
 	if (h->o->watcher)
 		h->o->watcher->end(h->o->watcher->ctx,
-				   &(struct hunt_summary){finds, tally, h->en.e.msg, tally->elapsed_ms - h->held_ms,
+				   &(struct hunt_summary){finds, tally, h->en.e.msg, tally->elapsed_ms - h->en.held_ms,
 							  h->last_new_run, h->other_seeds, h->flaky.len > 0, h->walk});
 }

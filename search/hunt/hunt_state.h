@@ -8,7 +8,7 @@
 #include "search/hunt/memory/memory.h"
 #include "search/hunt/search.h"
 #include "search/hunt/values/turns.h"
-#include "search/triage/triage.h"
+#include "search/triage/queue.h"
 #include "store/journal/journal.h"
 
 struct watch {
@@ -28,8 +28,7 @@ struct hunt {
 	struct pace pace;
 	struct watch watch;
 	struct costly costly;
-	bool explains;           /* explain() is running */
-	int64_t held_ms;         /* the time for which explaining has held up the search */
+	struct side_job *chore;  /* a side job of the hunt itself, outside the queue of triage; or NULL */
 	size_t completed;        /* the number of finds that add_conversation() has seen */
 	char *baseline;          /* the directory of a run without faults that has just failed; or NULL */
 	uint64_t other_seeds;    /* the number of seeds tried because the run without faults failed */
@@ -40,7 +39,7 @@ struct hunt {
 	json_t *usual_output;    /* the output of the run without faults, if that has passed */
 	int64_t refresh_ms;      /* when a shard reads the corpus next */
 	const char *walk;        /* the summary's phrase on the walk; or NULL */
-	int64_t explained_ms;    /* when explain() last did some work */
+	int64_t explained_ms;    /* when a side job last had its turn */
 	bool warned_of_first_run, warned_of_last_run;
 	uint64_t seed;
 	uint64_t last_new_run; /* the last run that showed a new behaviour */
@@ -54,10 +53,12 @@ void hunt_announce_preset(struct hunt *h);
  * shows the hunt's progress. Call it before the first run.
  */
 void hunt_begin_watch(struct hunt *h);
-/* Prints the failures that are new, and rewrites the provisional report files of the running hunt if that is due. */
+/* Rewrites the provisional report files of the running hunt if that is due. */
 void hunt_watch(struct hunt *h);
 /* Adds the present numbers of tried classes, reached source lines and finds to the report's plots of progress. */
 void hunt_measure(struct hunt *h);
+/* Tells the page how the hunt has divided its cost so far. */
+void hunt_describe_cost(struct hunt *h);
 /* Shows the status line of the hunt `ctx`. It is the callback source.progress(). */
 void hunt_show_progress(void *ctx);
 /*

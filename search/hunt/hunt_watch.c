@@ -1,4 +1,4 @@
-/* What a hunt shows before its end: each new failure on standard error, and the drafts of its reports. */
+/* What a hunt shows before its end: the drafts of its reports. */
 #include "search/hunt/hunt_state.h"
 
 #include "base/mem.h"
@@ -22,15 +22,12 @@ static int64_t cpu_ms(void)
 	return clock() / (CLOCKS_PER_SEC / 1000);
 }
 
-/*
- * Returns the failed run that is being examined (i = 0) or the i-th that waits for that (1 to tr->nqueued), if it has a
- * new symptom. Otherwise it returns NULL.
- */
+/* Returns the i-th failed run in the queue of triage if it has a new symptom, and otherwise NULL. */
 static struct trial *unexplained(const struct triage *tr, size_t i)
 {
-	struct trial *t = i ? tr->queue[i - 1] : tr->examined;
+	struct trial *t = tr->exams[i]->t;
 
-	return t && t->dir && t->command.len && !t->known ? t : NULL;
+	return t->dir && t->command.len && !t->known ? t : NULL;
 }
 
 /* Makes the provisional report files be rewritten soon, if `key`, a hash of a failure or its cause, is new. */
@@ -38,19 +35,6 @@ static void note_event(struct hunt *h, uint64_t key)
 {
 	if (map_increment(&h->watch.told, key) == 1)
 		h->watch.draft_ms = h->watch.urgent_draft_ms;
-}
-
-/*
- * Prints a failure that no repetition has confirmed yet, because the reporter otherwise sees that run only after its
- * shrinking. A new failure also makes the provisional report files be rewritten soon. `t` may be NULL.
- */
-static void note_failure(struct hunt *h, const struct trial *t)
-{
-	if (!t)
-		return;
-	note_event(h, mix_word(t->is_unconfirmed, t->run));
-	if (t->is_unconfirmed)
-		reporter_announce(&h->en.reporter, t);
 }
 
 static void note_cause(struct hunt *h, const struct find_record *f)
@@ -74,8 +58,7 @@ static void add_unexplained(const struct finds *finds, struct trial *t, struct f
 		find = finds_append(out, find_new(failure, t, t->dir));
 		find_add_group(find, g);
 		find_count(find, t->run);
-		find_say_as(&find->record.notes, ROLE_NOTE, "not yet %sexplained",
-			    t->is_unconfirmed ? "confirmed or " : "");
+		find_say_as(&find->record.notes, ROLE_NOTE, "not yet explained");
 	}
 }
 
@@ -86,7 +69,7 @@ static void write_drafts(struct hunt *h, int64_t pause_ms)
 	struct hunt_scope scope = {.requests = &reach.requests};
 	struct finds provisional = {0};
 
-	for (size_t i = 0; i <= h->triage.nqueued; i++)
+	for (size_t i = 0; i < h->triage.nexams; i++)
 		add_unexplained(&h->triage.finds, unexplained(&h->triage, i), &provisional);
 	finds_set_usual_output(&h->triage.finds, h->usual_output);
 	finds_set_usual_output(&provisional, h->usual_output);
@@ -97,6 +80,7 @@ static void write_drafts(struct hunt *h, int64_t pause_ms)
 	r->document.untested = scope.untested;
 	r->pass.explored = scope.explored;
 	reach_end(&reach);
+	hunt_describe_cost(h);
 	reporter_draft(r, &h->en.tally, &reach, pause_ms);
 	strvec_clear(&scope.opaque);
 	finds_clear(&provisional);
@@ -130,8 +114,9 @@ void hunt_watch(struct hunt *h)
 		return;
 	for (size_t i = 0; i < h->triage.finds.n; i++)
 		note_cause(h, &h->triage.finds.v[i]->record);
-	for (size_t i = 0; i <= h->triage.nqueued; i++)
-		note_failure(h, unexplained(&h->triage, i));
+	for (size_t i = 0; i < h->triage.nexams; i++)
+		if (unexplained(&h->triage, i))
+			note_event(h, mix_word(0, h->triage.exams[i]->t->run));
 	if (now_ms >= MIN(w->measure_ms, w->draft_ms))
 		hunt_measure(h);
 	if (now_ms < w->draft_ms)

@@ -153,13 +153,6 @@ static bool bisect_any(struct shrinker *s)
 	return (other->found || s->passing.is_known) && bisect(&x);
 }
 
-unsigned runs_for_decision(const struct shrinker *s)
-{
-	enum { USUAL = 15 };
-
-	return !shrinker_needs_fault(s) && s->max_runs > 2 * USUAL ? USUAL : 0;
-}
-
 static bool has_watchpoint(const struct shrinker *s)
 {
 	for (size_t i = 0; i < json_array_size(s->best.cfg.switches); i++)

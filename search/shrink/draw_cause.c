@@ -19,7 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { VARIANTS = 5, SCHEDULES = 3, GRANTED_RUNS = 24, FRAMES_SHOWN = 3 };
+enum { VARIANTS = 5, SCHEDULES = 3, LATE_RUNS = 24, FRAMES_SHOWN = 3 };
 
 struct search {
 	struct shrinker *s;
@@ -186,10 +186,8 @@ static bool find_draw(struct search *x)
 	if (!shrink_number(&kept, test_prefix, x) ||
 	    !all_schedules_give(s, changed_from(x, (size_t)kept - 1), 1, SCHEDULES, ANSWER_PASSES))
 		return false;
-	s->reserved = 2; /* for the runs below */
 	needed = needed_draws(x, (size_t)kept - 1);
-	s->reserved = 0;
-	s->granted = s->charged + 2;
+	shrinker_allow(s, STAGE_NAME, 2); /* for the run below, and for the stack of its draw */
 	if (!needed)
 		return false;
 	c = undisturbed(s, needed, 0);
@@ -205,7 +203,7 @@ bool pass_draw_cause(struct shrinker *s)
 	/* Outside the hunt of a test, faults seldom matter only through the draws, and the runs are long. */
 	if (!s->ran_go || (!s->best.cfg.test && s->best.plan->n > shrinker_needs_stall(s)))
 		return false;
-	s->granted = s->charged + (s->best.cfg.test ? GRANTED_RUNS : 0);
+	shrinker_allow(s, STAGE_NAME, s->best.cfg.test ? LATE_RUNS : 0);
 	draws = record(s);
 	x.seen = json_object_get(draws, "seen");
 	if (json_is_true(json_object_get(draws, "uncontrolled"))) {
@@ -216,6 +214,5 @@ bool pass_draw_cause(struct shrinker *s)
 	} else if (!draws || json_is_true(json_object_get(draws, "partial")) || shrinker_spent(s)) {
 		s->draws = DRAWS_UNCHECKED;
 	}
-	s->granted = 0;
 	return s->draws == DRAWS_DECIDE;
 }

@@ -6,17 +6,17 @@
 
 #include <stdlib.h>
 
-bool shrinker_is_aged(const struct shrinker *s)
-{
-	return s->workload.fill.stage != FILL_NONE || runs_for_age(s);
-}
-
-unsigned runs_for_age(const struct shrinker *s)
+static bool has_age(const struct shrinker *s)
 {
 	json_t *age = values_of_age(&s->best.cfg);
 
 	json_decref(age);
 	return age != NULL;
+}
+
+bool shrinker_is_aged(const struct shrinker *s)
+{
+	return s->workload.fill.stage != FILL_NONE || has_age(s);
 }
 
 /* Moves the faults that follow set-up to the same times of a load that begins `by_ns` earlier. */
@@ -38,7 +38,7 @@ void pass_age(struct shrinker *s)
 	json_t *none;
 	struct candidate c;
 
-	if (!runs_for_age(s) || shrinker_spent(s))
+	if (!has_age(s))
 		return;
 	none = json_pack("{s:n, s:n}", FILL_VARIABLE, AGE_VARIABLE);
 	c = shrinker_copy(s);

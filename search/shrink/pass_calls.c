@@ -137,19 +137,6 @@ static struct candidate with_first_calls(void *ctx, int64_t n)
 	return with_calls(ctx, 0, (size_t)n);
 }
 
-/*
- * Returns the runs to reserve for pass_failed_calls(). It reserves none if the run has lost operations, because the
- * passes for power losses reserve so many that none would be left for removing faults.
- */
-unsigned runs_for_failed_calls(const struct shrinker *s)
-{
-	enum { USUAL = 10 };
-
-	if (!has_entry(s, is_unnumbered_disk_error) || json_array_size(s->losses))
-		return 0;
-	return (unsigned)MIN(s->max_runs ? s->max_runs / 4 : USUAL, USUAL);
-}
-
 void pass_failed_calls(struct shrinker *s)
 {
 	struct failed x = {s, s->best.plan, list_calls(s, is_unnumbered_disk_error)};
@@ -164,11 +151,6 @@ void pass_failed_calls(struct shrinker *s)
 		try_calls(&x, needed - 2, needed);
 	s->fewest_faults &= s->best.plan->n <= x.plan->n;
 	pass_remove_faults(s);
-}
-
-unsigned runs_for_failed_calls_cause(const struct shrinker *s)
-{
-	return has_entry(s, is_disk_error);
 }
 
 /*

@@ -60,18 +60,13 @@ static int64_t fired_with_later(const struct plan *plan, int64_t later)
 	return time_ns;
 }
 
-unsigned runs_for_late_faults(const struct shrinker *s)
-{
-	return plan_is_chain(s->best.plan) && fired_before(s->best.plan, INT64_MAX) > s->failure.at_ns;
-}
-
 /*
  * Tries to remove the faults that fired after the failure, if the plan is a long one that a generator chose. A report
  * shows only the last faults of such a plan, so those must not be irrelevant.
  */
 void pass_late_faults(struct shrinker *s)
 {
-	if (runs_for_late_faults(s))
+	if (plan_is_chain(s->best.plan) && fired_before(s->best.plan, INT64_MAX) > s->failure.at_ns)
 		try_without(s, s->failure.at_ns + 1, INT64_MAX);
 }
 

@@ -13,15 +13,8 @@ static enum clock_answer probe(void *ctx, const struct run_config *cfg, struct r
 	return shrinker_is_alike(s, res) ? CLOCK_FAILS : CLOCK_PASSES;
 }
 
-/*
- * Finds out which ticks and which date the failure needs. It ignores the time limit, because these runs decide whether
- * the failure counts at all.
- */
+/* Finds out which ticks and which date the failure needs. */
 void pass_clock(struct shrinker *s)
 {
-	enum { RUNS = 24 };
-
-	s->granted = s->charged + RUNS;
 	clock_explain(&(struct clock_search){0}, &(struct clock_prober){s, probe}, &s->best.cfg, &s->ticks, &s->causes);
-	s->granted = 0;
 }

@@ -4,22 +4,6 @@
 
 static const enum dimension machine[] = {DIMENSION_COSTS, DIMENSION_CPUS};
 
-/*
- * Returns how many runs to reserve for pass_machine(): one for each option of virtual-time costs or of the number of
- * CPUs that differs from its default. It returns 0 if the run has faults or switches, which already explain the
- * failure.
- */
-unsigned runs_for_machine(const struct shrinker *s)
-{
-	const struct run_config usual = config_default();
-	unsigned runs = 0;
-
-	for (size_t i = 0; i < ARRAY_LEN(machine); i++)
-		for (const struct config_row *row = NULL; (row = dimension_next_option(machine[i], row));)
-			runs += config_differs(row, &s->best.cfg, &usual);
-	return shrinker_needs_fault(s) || json_array_size(s->best.cfg.switches) ? 0 : runs;
-}
-
 static bool needs_option(struct shrinker *s, enum dimension d, const struct config_row *row)
 {
 	struct candidate plain = s->best, c;

@@ -17,8 +17,6 @@ enum {
 	SCHEDULES_WITHOUT_FAULTS = 8,
 	SCHEDULES_WITH_DOUBLE_CLOSE = 32, /* in their place, because a double close is evidence of a race */
 	SHIFTING_FAULTS_MAX = 2,          /* a failure that needs more faults is not taken for a mere race */
-	REDUCING_RUNS = 12,               /* reserved for replacing random decisions by switches */
-	PLAINER_RUNS = 2,                 /* reserved for try_plainer() */
 	SINGLES = 5,                      /* the most preemptions that are each tried alone */
 	PICKS = 16,
 	PASSES = 256, /* how many executions of a preempted instruction are held */
@@ -41,7 +39,7 @@ static bool is_plain(const struct candidate *c)
  */
 static bool order_is_only_polish(const struct shrinker *s)
 {
-	return s->polish_until && shrinker_needs_fault(s) && !shrinker_needs_stall(s) &&
+	return s->guide && shrinker_needs_fault(s) && !shrinker_needs_stall(s) &&
 	       !json_array_size(s->best.cfg.switches) && s->best.cfg.preempt == PREEMPT_OFF;
 }
 
@@ -283,7 +281,6 @@ static bool try_picks(struct shrinker *s, const struct candidate *base)
  */
 static bool reproduce_with_switches(struct shrinker *s, const struct candidate *base)
 {
-	const unsigned left_over = runs_for_decision(s);
 	bool alike, found = false;
 
 	if (s->best.cfg.preempt != base->cfg.preempt) {
@@ -291,9 +288,7 @@ static bool reproduce_with_switches(struct shrinker *s, const struct candidate *
 
 		found = alike && try_sets(s, base, sets_for_preemptions(json_object_get(delays, "preemptions")));
 	}
-	s->reserved += left_over;
 	found = found || (!shrinker_needs_fault(s) && try_picks(s, base));
-	s->reserved -= left_over;
 	if (found)
 		pass_switches(s);
 	return found;
@@ -334,18 +329,6 @@ static bool is_fragile(const struct shrinker *s)
 static bool seeks_switches(const struct shrinker *s)
 {
 	return !is_plain(&s->best) && !json_array_size(s->losses) && !is_fragile(s);
-}
-
-unsigned runs_for_order(const struct shrinker *s)
-{
-	const unsigned wanted = seeks_switches(s)                       ? REDUCING_RUNS
-				: !is_plain(&s->best)                   ? PLAINER_RUNS
-				: json_array_size(s->best.cfg.switches) ? 0
-									: schedules_wanted(s);
-
-	if (shrinker_needs_stall(s) || shrinker_has_waits(s) || order_is_only_polish(s))
-		return 0;
-	return s->max_runs ? (unsigned)MIN((uint64_t)wanted, s->max_runs / (shrinker_needs_fault(s) ? 8 : 4)) : wanted;
 }
 
 /* Returns whether the faults are so few and simple that their only effect may be on the schedule. */
@@ -429,6 +412,8 @@ static bool try_without_faults(struct shrinker *s)
 
 void pass_order(struct shrinker *s)
 {
+	if (order_is_only_polish(s) && shrinker_out_of_time(s))
+		return;
 	examine_order(s);
 	if (!may_be_mere_race(s) || !try_without_faults(s))
 		return;

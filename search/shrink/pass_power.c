@@ -470,12 +470,12 @@ static struct candidate with_fixed_rounds(struct shrinker *s, bool with_losses, 
 
 enum { FIXED_VARIANTS = 4 };
 
-unsigned runs_for_fixed_rounds(const struct shrinker *s)
+static bool has_any_shifting_rounds(const struct shrinker *s)
 {
 	plan_each(entry, s->best.plan)
 		if (has_shifting_rounds(entry))
-			return FIXED_VARIANTS;
-	return 0;
+			return true;
+	return false;
 }
 
 /*
@@ -487,7 +487,7 @@ void pass_fixed_rounds(struct shrinker *s)
 {
 	struct candidate c[FIXED_VARIANTS];
 
-	if (!runs_for_fixed_rounds(s))
+	if (!has_any_shifting_rounds(s))
 		return;
 	for (unsigned i = 0; i < FIXED_VARIANTS; i++)
 		c[i] = with_fixed_rounds(s, i / 2, i % 2 ? "changed_ns" : "at_ns");

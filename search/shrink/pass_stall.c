@@ -15,13 +15,6 @@ bool shrinker_needs_stall(const struct shrinker *s)
 	return shrinker_stall(s).ns > 0;
 }
 
-unsigned runs_for_stall(const struct shrinker *s)
-{
-	const uint64_t usual = shrinker_stall(s).kind == STALL_PROCESS ? 10 : 9;
-
-	return shrinker_needs_stall(s) ? (unsigned)MIN(s->max_runs ? s->max_runs / 2 : usual, usual) : 0;
-}
-
 struct candidate shrinker_with_stall(struct shrinker *s, int64_t ns)
 {
 	const struct stall stall = shrinker_stall(s);

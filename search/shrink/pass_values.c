@@ -10,15 +10,6 @@ static const json_t *usual_value(const struct shrinker *s, const char *name)
 	return json_array_get(json_object_get(s->o->scenario.vary, name), 0);
 }
 
-unsigned runs_for_values(const struct shrinker *s)
-{
-	json_t *unusual = values_unusual(&s->best.cfg);
-	const size_t n = json_object_size(unusual);
-
-	json_decref(unusual);
-	return (unsigned)n;
-}
-
 static void try_usual(struct shrinker *s, const char *name)
 {
 	json_t *usual = json_pack("{s:O}", name, usual_value(s, name));
@@ -48,10 +39,10 @@ void pass_values(struct shrinker *s)
 	json_decref(unusual);
 }
 
-void pass_values_cause(struct shrinker *s)
+void values_add_cause(const struct shrinker *s, struct causes *causes)
 {
 	json_t *unusual = values_unusual(&s->best.cfg), *value;
-	struct cause *cause = unusual ? causes_add(&s->causes, CAUSE_VALUES) : NULL;
+	struct cause *cause = unusual ? causes_add(causes, CAUSE_VALUES) : NULL;
 	const char *name;
 
 	if (!cause)

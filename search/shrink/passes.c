@@ -108,7 +108,7 @@ static void pass_operations(struct shrinker *s)
 {
 	int64_t most = s->best.ops ? MIN(s->best.ops, s->ops_asked) : s->ops_asked;
 
-	if (shrinker_may_polish(s) && !shrinker_is_aged(s))
+	if (!shrinker_is_aged(s))
 		shrink_number(&most, test_operations, s);
 }
 
@@ -143,7 +143,7 @@ static void pass_keys_and_clients(struct shrinker *s)
 	int64_t keys = s->best.keys ? MIN(s->best.keys, s->workload.keys) : s->workload.keys;
 	int64_t clients = s->best.clients ? MIN(s->best.clients, s->workload.clients) : s->workload.clients;
 
-	if (shrinker_may_polish(s) && !shrinker_is_aged(s) && shrink_number(&keys, test_keys, s))
+	if (!shrinker_is_aged(s) && shrink_number(&keys, test_keys, s))
 		shrink_number(&clients, test_clients, s);
 }
 
@@ -159,11 +159,6 @@ static void pass_generated_operations(struct shrinker *s)
 
 /* ---- prompt refusals ---- */
 
-static unsigned runs_for_throttle(const struct shrinker *s)
-{
-	return s->best.cfg.throttle;
-}
-
 /*
  * Tries the run without -throttle, and records whether the failure needs it. Delayed refusals of connections can break
  * a deadline by themselves, and the faults must not get the blame for that.
@@ -177,173 +172,157 @@ static void pass_throttle(struct shrinker *s)
 		s->best.cfg.throttle && !s->has_wait_storm && !shrinker_try(s, &c) && !shrinker_is_stopped(s);
 }
 
-/* ---- a plainer file system ---- */
-
-static unsigned runs_for_disk(const struct shrinker *s)
-{
-	return s->best.cfg.disk == DISK_POSIX && shrinker_needs_disk(s);
-}
-
-/*
- * Returns the runs to reserve for explaining a power loss: at most a fifth of the budget, and none if nothing was lost.
- */
-static unsigned runs_for_power(const struct shrinker *s)
-{
-	enum { USUAL = 7 };
-
-	return json_array_size(s->losses) ? (unsigned)MIN(s->max_runs ? s->max_runs / 5 : USUAL, USUAL) : 0;
-}
-
-/*
- * Returns the runs to reserve for pass_lost_operations(). A server leaves dozens of operations pending, and each
- * halving of them takes about two runs.
- */
-static unsigned runs_for_losses(const struct shrinker *s)
-{
-	unsigned runs = 2;
-
-	for (size_t n = json_array_size(s->losses); n; n /= 2)
-		runs += 2;
-	if (s->max_runs)
-		runs = (unsigned)MIN(runs, s->max_runs / 3);
-	return runs_for_power(s) ? MAX(runs, runs_for_power(s)) : 0;
-}
-
-static unsigned runs_after_losses(const struct shrinker *s)
-{
-	return s->needs_posix;
-}
-
-static unsigned runs_before_sync(const struct shrinker *s)
-{
-	return MIN(runs_for_power(s), count_restarts(s) > 1 ? 3U : 1U);
-}
-
 /* ---- all of them ---- */
 
 /*
- * Shortens a long plan that a generator chose: it tries to cut off the plan's end, and then to keep only one or two of
- * its restarts. This may take half of the budget, because the later passes need fewer runs for a short plan than they
- * reserve for a long one.
+ * Names the missing sync of a long plan that a generator chose, if an earlier find may have the same. That takes a few
+ * runs, while reducing the plan takes over a hundred.
  */
-static void shorten_chain(struct shrinker *s)
+static void pass_known_sync(struct shrinker *s)
 {
-	pass_last_restart(s);
-	pass_short_plan(s);
+	if (!s->guide || !s->guide->knows_syncs || !shrinker_has_chain_of_losses(s))
+		return;
+	pass_lost_operations(s);
+	power_compare_sync(s);
+	s->fewest_losses = s->inexact_losses = false; /* the reduced plan will have other losses */
 }
 
-/*
- * Stops the shrinking of a long plan that a generator chose, if the caller wants to postpone that expensive work. It
- * first looks for a missing sync as the cause, because that takes only a few runs.
- */
-static void postpone_chain(struct shrinker *s)
-{
-	if (!s->clock || !plan_is_chain(s->best.plan) || !s->clock->postpones(s->clock->ctx))
-		return;
-	if (shrinker_has_chain_of_losses(s)) {
-		s->reserved = 0;
-		s->granted = s->charged + runs_for_losses(s) + runs_before_sync(s) + runs_for_power(s);
-		pass_lost_operations(s);
-		pass_before_sync(s);
-		pass_power_cause(s);
-	}
-	s->is_postponed = true;
-}
+struct shrink_pass {
+	void (*run)(struct shrinker *s);
+	enum shrink_stage stage;
+	unsigned late_runs; /* as for shrinker_allow() */
+	bool edits_faults;  /* the pass is skipped if a fault is a stall, which only pass_stall() may change */
+};
 
 /*
  * The passes in their order. Those that help most come first, for the sake of small budgets. A repeated pass costs
- * nothing if nothing has changed, because no candidate runs twice.
+ * nothing if nothing has changed, because no candidate runs twice. Polishing precedes the causes, because those quote the
+ * times and the operations of the final run.
  */
-static const struct {
-	void (*run)(struct shrinker *s);
-	unsigned (*reserve)(const struct shrinker *s); /* runs that earlier passes must leave to it; may be NULL */
-	bool edits_faults; /* the pass is skipped if a fault is a stall, which only pass_stall() may change */
-} passes[] = {
-	{pass_late_faults, runs_for_late_faults, false},
-	{shorten_chain, NULL, false},
-	{postpone_chain, NULL, false},
-	{pass_schedule_before_switches, NULL, false},
-	{pass_switches, NULL, false},
-	{pass_harmful_faults, NULL, false},
-	{pass_one_fault, NULL, false},
-	{pass_idle_faults, NULL, false},
-	{pass_chain, NULL, false},
-	{pass_remove_faults, NULL, false},
-	{pass_failed_calls, runs_for_failed_calls, false},
-	{pass_one_occurrence, NULL, true},
-	{pass_lasting, NULL, true},
-	{pass_remove_faults, NULL, false},
-	{pass_one_message, NULL, true},
-	{pass_one_power_loss, NULL, false},
-	{pass_fixed_rounds, runs_for_fixed_rounds, false},
-	{pass_delays, NULL, true},
-	{pass_merge, NULL, true},
-	{pass_plainer_faults, NULL, true},
-	{pass_failed_calls, NULL, false},
-	{pass_age, runs_for_age, false},
-	{pass_keys_and_clients, NULL, false},
-	{pass_operations, NULL, false},
-	{pass_remove_faults, NULL, false},
-	{pass_fewer_settings, NULL, true},
-	{pass_schedule, NULL, false},
-	{pass_stall, runs_for_stall, false},
-	{pass_earlier, NULL, true},
-	{pass_shorter, NULL, true},
-	{pass_generated_operations, NULL, false},
-	{pass_remove_faults, NULL, false},
-	{pass_values, NULL, false},
-	{pass_throttle, runs_for_throttle, false},
-	{pass_disk, runs_for_disk, false},
-	{pass_machine, runs_for_machine, false},
-	{pass_order, runs_for_order, false},
-	{pass_lost_operations, runs_for_losses, false},
-	{pass_before_sync, runs_before_sync, false},
-	{pass_disk_without_losses, runs_after_losses, false},
-	{pass_race_cause, runs_for_race, false},
-	{pass_random_cause, NULL, false},
-	{pass_decision_cause, NULL, false},
+static const struct shrink_pass passes[] = {
+	{pass_late_faults, STAGE_NAME, 1, false},
+	{pass_last_restart, STAGE_REDUCE, 0, false},
+	{pass_known_sync, STAGE_NAME, 0, false},
+	{pass_short_plan, STAGE_REDUCE, 0, false},
+	{pass_schedule_before_switches, STAGE_REDUCE, 0, false},
+	{pass_switches, STAGE_REDUCE, 0, false},
+	{pass_harmful_faults, STAGE_REDUCE, 0, false},
+	{pass_one_fault, STAGE_REDUCE, 0, false},
+	{pass_idle_faults, STAGE_REDUCE, 0, false},
+	{pass_chain, STAGE_REDUCE, 0, false},
+	{pass_remove_faults, STAGE_REDUCE, 0, false},
+	{pass_failed_calls, STAGE_NAME, 10, false},
+	{pass_one_occurrence, STAGE_REDUCE, 0, true},
+	{pass_lasting, STAGE_REDUCE, 0, true},
+	{pass_remove_faults, STAGE_REDUCE, 0, false},
+	{pass_one_message, STAGE_REDUCE, 0, true},
+	{pass_one_power_loss, STAGE_REDUCE, 0, false},
+	{pass_fixed_rounds, STAGE_NAME, 4, false},
+	{pass_delays, STAGE_REDUCE, 0, true},
+	{pass_merge, STAGE_REDUCE, 0, true},
+	{pass_plainer_faults, STAGE_REDUCE, 0, true},
+	{pass_failed_calls, STAGE_REDUCE, 0, false},
+	{pass_age, STAGE_NAME, 1, false},
+	{pass_keys_and_clients, STAGE_POLISH, 0, false},
+	{pass_operations, STAGE_POLISH, 0, false},
+	{pass_remove_faults, STAGE_REDUCE, 0, false},
+	{pass_fewer_settings, STAGE_REDUCE, 0, true},
+	{pass_schedule, STAGE_REDUCE, 0, false},
+	{pass_stall, STAGE_NAME, 10, false},
+	{pass_earlier, STAGE_REDUCE, 0, true},
+	{pass_shorter, STAGE_REDUCE, 0, true},
+	{pass_generated_operations, STAGE_POLISH, 0, false},
+	{pass_remove_faults, STAGE_REDUCE, 0, false},
+	{pass_values, STAGE_REDUCE, 0, false},
+	{pass_throttle, STAGE_PROVE, 1, false},
+	{pass_disk, STAGE_PROVE, 1, false},
+	{pass_machine, STAGE_PROVE, 0, false},
+	{pass_order, STAGE_NAME, 12, false},
+	{pass_lost_operations, STAGE_NAME, 14, false},
+	{pass_before_sync, STAGE_NAME, 3, false},
+	{pass_disk_without_losses, STAGE_PROVE, 1, false},
+	{pass_race_cause, STAGE_NAME, 2, false},
+	{pass_random_cause, STAGE_NAME, 0, false},
+	{pass_decision_cause, STAGE_NAME, 0, false},
 };
+
+/* Records whether a limit has stopped the pass that has just ended. */
+static void note_limit(struct shrinker *s)
+{
+	if (!shrinker_spent(s))
+		return;
+	s->met_limit = true;
+	s->was_late |= shrinker_out_of_time(s);
+}
+
+static void run_pass(struct shrinker *s, struct shrink_pass pass)
+{
+	const uint64_t charged = s->charged;
+
+	if (!s->has_joined && !shrinker_is_stopped(s) && s->guide)
+		s->has_joined = s->guide->has_joined(s->guide->ctx);
+	shrinker_allow(s, pass.stage, pass.late_runs);
+	if ((pass.stage == STAGE_POLISH ? shrinker_may_polish(s) : !shrinker_spent(s)) &&
+	    !(pass.edits_faults && shrinker_stall(s).fault))
+		pass.run(s);
+	note_limit(s);
+	if (pass.stage == STAGE_REDUCE || pass.stage == STAGE_POLISH)
+		s->reducing += s->charged - charged;
+}
 
 static void run_passes(struct shrinker *s)
 {
+	enum { VALUES_RUNS = 8, CLOCK_RUNS = 24, POWER_RUNS = 10 };
+
 	/* First test what would slow down or mislead the others: age, values, Go's random choices and the clock. */
-	s->granted = s->charged + runs_for_age(s) + runs_for_values(s);
-	pass_age(s);
-	pass_values(s);
+	run_pass(s, (struct shrink_pass){pass_age, STAGE_NAME, 1, false});
+	run_pass(s, (struct shrink_pass){pass_values, STAGE_NAME, VALUES_RUNS, false});
 	if (pass_draw_cause(s)) {
-		pass_machine(s);
+		run_pass(s, (struct shrink_pass){pass_machine, STAGE_PROVE, 0, false});
 		return;
 	}
+	note_limit(s);
 	if (s->only_draws)
 		return;
+	/* These runs decide whether the failure counts at all. */
+	shrinker_allow(s, STAGE_NAME, CLOCK_RUNS);
 	pass_clock(s);
 	/* Other schedules move a tick to another event, so the failure would look like a race. */
 	if (s->causes.n && !s->best.plan->n && !json_array_size(s->best.cfg.switches))
 		return;
-	/* Run the table's passes. Each leaves the runs that the later ones reserve. */
-	for (size_t i = 0; i < ARRAY_LEN(passes); i++) {
-		s->granted = s->charged + (passes[i].reserve ? passes[i].reserve(s) : 0);
-		s->reserved = runs_for_power(s) + runs_for_failed_calls_cause(s);
-		for (size_t later = i + 1; later < ARRAY_LEN(passes); later++)
-			s->reserved += passes[later].reserve ? passes[later].reserve(s) : 0;
-		if (passes[i].run == shorten_chain)
-			s->reserved = MIN(s->reserved, s->max_runs / 2);
-		if (!shrinker_spent(s) && !(passes[i].edits_faults && shrinker_stall(s).fault))
-			passes[i].run(s);
-	}
+	for (size_t i = 0; i < ARRAY_LEN(passes); i++)
+		run_pass(s, passes[i]);
 	/*
 	 * Add the remaining causes. pass_power_cause() runs even without a budget, and then says what it could not
 	 * prove.
 	 */
-	s->granted = s->charged + runs_for_power(s);
-	s->reserved = 0;
-	if (!s->is_postponed)
-		pass_power_cause(s);
+	shrinker_allow(s, STAGE_NAME, POWER_RUNS);
+	pass_power_cause(s);
+	note_limit(s);
 	if (shrinker_needs_stall(s) && !s->order.explained)
 		stall_add_cause(shrinker_stall(s), NULL, s->shortest_stall, &s->causes);
 	pass_machine_cause(s);
-	s->granted = s->charged + runs_for_failed_calls_cause(s);
+	shrinker_allow(s, STAGE_NAME, 1);
 	pass_failed_calls_cause(s);
+}
+
+enum cause_news shrinker_compare(struct shrinker *s, bool is_final)
+{
+	struct find_record named = {.shrunk = true, .cut_short = !s->fewest_faults};
+	enum cause_news news;
+	json_t *causes;
+
+	if (!s->guide || s->has_joined || shrinker_is_stopped(s))
+		return CAUSE_IS_NEW;
+	causes = causes_json(&s->causes);
+	causes_from_json(&named.causes, causes);
+	json_decref(causes);
+	values_add_cause(s, &named.causes);
+	failure_assign(&named.failure, &s->failure);
+	plan_copy(&named.plan, s->best.plan);
+	news = s->guide->compare(s->guide->ctx, &named, is_final);
+	s->has_joined = news == CAUSE_HAS_FIND;
+	return news;
 }
 
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
@@ -352,7 +331,9 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 		run_passes(s);
 	if (s->e.msg[0])
 		return -1;
-	pass_values_cause(s);
+	if (!s->has_untried_remedy)
+		shrinker_compare(s, true); /* that can save the stored run, which begins from nothing */
+	values_add_cause(s, &s->causes);
 	/*
 	 * A failure without disk faults is stored with ext4. That changes only now, because the snapshots have the
 	 * recorded file system. The final run checks it.

@@ -284,7 +284,7 @@ static void try_file_systems(struct explanation *x)
 {
 	x->on[DISK_POSIX] = x->on[x->s->best.cfg.disk] = FAILS_ALIKE;
 	for (enum disk_profile profile = 0; profile < DISK_PROFILES; profile++)
-		if (x->on[profile] == NOT_RUN && !(x->s->clock && x->on[DISK_EXT4] == FAILS_ALIKE))
+		if (x->on[profile] == NOT_RUN && !(x->s->guide && x->on[DISK_EXT4] == FAILS_ALIKE))
 			x->on[profile] = on_file_system(x->s, profile, true, NULL);
 }
 
@@ -316,10 +316,8 @@ static void try_ext4_zeros(struct explanation *x)
 	static const char *const portions[] = {"tail-data", "data", "head"};
 	enum probe_result *on_ext4 = &x->on[DISK_EXT4];
 
-	for (size_t i = 0; i < ARRAY_LEN(portions) && is_avoided(*on_ext4) && may_leave_zeros(x); i++) {
-		x->s->granted++;
+	for (size_t i = 0; i < ARRAY_LEN(portions) && is_avoided(*on_ext4) && may_leave_zeros(x); i++)
 		*on_ext4 = on_file_system(x->s, DISK_EXT4, true, portions[i]);
-	}
 }
 
 static void take_stacks(struct explanation *x)
@@ -383,6 +381,28 @@ static void explain_broken_sync(struct explanation *x)
 			     : "another sync does not help: after a failed fsync, the data must be written again");
 }
 
+/*
+ * Compares the sync that has made the run pass with those of the earlier finds, and returns the answer of
+ * shrinker_compare(). A sync for lost operations that were not reduced is no name of a cause yet.
+ */
+static enum cause_news compare_sync(const struct explanation *x)
+{
+	struct shrinker *s = x->s;
+	const struct causes others = s->causes;
+	struct explanation named = *x;
+	enum cause_news news;
+
+	if (!s->guide || s->tear_needs_no_sync || x->with_remedy != PASSES || !s->fewest_losses)
+		return CAUSE_IS_NEW;
+	s->causes = (struct causes){};
+	named.neighbours.passed_before = true;
+	explanation_say_proof(&named, explanation_add_cause(x, "missing-sync"));
+	news = shrinker_compare(s, false);
+	causes_clear(&s->causes);
+	s->causes = others;
+	return news;
+}
+
 static void explain_missing_sync(struct explanation *x)
 {
 	const bool torn = x->s->tear_needs_no_sync;
@@ -391,6 +411,8 @@ static void explain_missing_sync(struct explanation *x)
 	/* Make the runs, the most important first, because the budget may end at any time. */
 	x->has_budget = !shrinker_spent(x->s);
 	choose_and_prove_remedy(x);
+	x->s->has_untried_remedy |= !x->s->fewest_losses && json_object_size(x->needed) > 1;
+	compare_sync(x);
 	try_file_systems(x);
 	x->s->needs_posix &= x->on[DISK_EXT4] == NOT_RUN; /* otherwise the cause says it */
 	take_stacks(x);
@@ -400,7 +422,8 @@ static void explain_missing_sync(struct explanation *x)
 		complete_remedy_on_posix(x);
 	retry_file_systems(x);
 	try_ext4_zeros(x);
-	if (!torn && x->with_remedy == PASSES)
+	x->neighbours.passed_before = compare_sync(x) != CAUSE_IS_NEW; /* the remedy may have grown */
+	if (!torn && x->with_remedy == PASSES && !x->neighbours.passed_before)
 		x->neighbours = try_neighbours(x->s, shrinker_hold(x->s, remedy_for_classes(x->needed)));
 	/* Write the cause. */
 	cause = explanation_add_cause(x, torn                         ? "torn-operation"
@@ -459,7 +482,8 @@ static void drop_resizes_before_writes(json_t *culprits)
 	}
 }
 
-void pass_power_cause(struct shrinker *s)
+/* Returns a new explanation of the best run, with the lost operations that are blamed for its failure. */
+static struct explanation blame_losses(struct shrinker *s)
 {
 	struct explanation x = {.s = s, .disk = s->best.cfg.disk, .culprits = json_object(), .needed = json_object()};
 	const json_t *op;
@@ -469,11 +493,36 @@ void pass_power_cause(struct shrinker *s)
 		x.is_random |= loses_at_random(&plan_lookup(s->best.plan, json_text_at(op, "fault"))->spec);
 	}
 	drop_resizes_before_writes(x.culprits);
+	return x;
+}
+
+static bool has_broken_sync(struct shrinker *s)
+{
+	return has_fault(s, "fsync-lie") || has_failed_sync(s);
+}
+
+void power_compare_sync(struct shrinker *s)
+{
+	struct explanation x = blame_losses(s);
+
+	if (json_object_size(x.culprits) && !has_broken_sync(s)) {
+		x.has_budget = true;
+		choose_and_prove_remedy(&x);
+		compare_sync(&x);
+	}
+	json_decref(x.culprits);
+	json_decref(x.needed);
+}
+
+void pass_power_cause(struct shrinker *s)
+{
+	struct explanation x = blame_losses(s);
+
 	s->needs_posix &= !may_leave_zeros(&x); /* pass_disk() has tried no state with zeros */
 	if (!json_object_size(x.culprits)) {
 		if (s->had_power_loss && !json_array_size(s->losses))
 			explain_crash(s);
-	} else if (has_fault(s, "fsync-lie") || has_failed_sync(s)) {
+	} else if (has_broken_sync(s)) {
 		explain_broken_sync(&x);
 	} else {
 		explain_missing_sync(&x);

@@ -11,17 +11,6 @@
 /* Accesses are observed from this long before the first hold. A long run would otherwise use up the profile. */
 #define LEAD_NS INT64_C(50000000)
 
-unsigned runs_for_race(const struct shrinker *s)
-{
-	enum { BUDGET_FOR_EXPLANATION = 6, BUDGET_FOR_PROOF = 12 };
-
-	/* pass_order() may yet add switches, except to a run with faults that fails with the plainest schedule. */
-	if (!json_array_size(s->best.cfg.switches) && !shrinker_needs_stall(s) && shrinker_needs_fault(s) &&
-	    s->best.cfg.sched == SCHED_POLICY_FIFO && s->best.cfg.preempt == PREEMPT_OFF)
-		return 0;
-	return !s->max_runs || s->max_runs >= BUDGET_FOR_PROOF ? 2 : s->max_runs >= BUDGET_FOR_EXPLANATION;
-}
-
 /* Returns the value of "similar_runs" in the details of a race whose lock these results do not verify. */
 static const char *doubt_of(const struct neighbour_results *r)
 {
@@ -41,9 +30,10 @@ static void prove(struct shrinker *s, struct cause *cause, const json_t *threads
 	struct run_result res;
 
 	shrinker_add_remedy(s, cause->remedy, &c);
-	cause->proved = shrinker_probe(s, &c, &res) && outcome_of(&res) == OUTCOME_PASSED;
+	s->has_untried_remedy = !shrinker_probe(s, &c, &res);
+	cause->proved = !s->has_untried_remedy && outcome_of(&res) == OUTCOME_PASSED;
 	run_result_clear(&res);
-	if (!cause->proved)
+	if (!cause->proved || shrinker_compare(s, false) != CAUSE_IS_NEW)
 		return;
 	similar = try_lock(s, cause, threads);
 	cause->is_unverified = !neighbours_pass(&similar);

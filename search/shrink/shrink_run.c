@@ -234,9 +234,9 @@ static int search_and_store(struct shrinker *s, const struct rundir_record *rec,
 	do {
 		s->e = (struct err){0};
 		*differs = false;
-		if (shrinker_search(s, rec) < 0 || (s->only_draws && s->draws != DRAWS_DECIDE))
+		if (shrinker_search(s, rec) < 0 || s->has_joined || (s->only_draws && s->draws != DRAWS_DECIDE))
 			return -1;
-		made->cut_short = (s->signal || shrinker_out_of_time(s)) && !is_complete(s);
+		made->cut_short = (shrinker_is_stopped(s) || s->was_late) && !is_complete(s);
 		if (store(s, to, &made->failure, differs) == 0)
 			return 0;
 	} while (*differs && shrinker_undo_early_ends(s));
@@ -251,13 +251,12 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 			     .origin = request->origin,
 			     .max_runs = request->max_runs,
 			     .max_ms = request->max_ms,
-			     .clock = request->clock,
+			     .guide = request->guide,
 			     .deadline_ms = request->deadline_ms,
 			     .watched = request->progress,
 			     .varied = request->varied,
 			     .passing = request->passing,
-			     .only_draws = request->only_draws,
-			     .polish_until = request->polish_until};
+			     .only_draws = request->only_draws};
 	struct find_record made = {0};
 	bool differs = false;
 	int rc = -1;
@@ -273,7 +272,7 @@ int shrink_run(const struct shrink_request *request, struct find_record *f, stru
 		complete_record(&s, request->to, &made);
 	else
 		*e = s.e;
-	*report = (struct shrink_report){s.setup, s.runs - s.lock_runs, differs, s.signal};
+	*report = (struct shrink_report){s.setup, s.has_untried_remedy, differs, s.signal};
 	shrinker_close(&s);
 	find_record_clear(rc == 0 ? f : &made);
 	if (rc == 0)
@@ -397,7 +396,7 @@ static void print_found(struct last_run *last, const struct buf *conversation)
 	describe_cuts(s, notes);
 	if (s->o->cfg.verbose)
 		find_say_specs(notes, s->best.plan);
-	if (!s->signal && shrinker_spent(s))
+	if (!s->signal && s->met_limit)
 		find_say_as(notes, ROLE_NOTE, "stopped at the limit of -runs or -for; shrink the result to continue");
 	s->en.reporter.explanation_title = out->data;
 	if (s->en.reporter.explanation)

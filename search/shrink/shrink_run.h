@@ -8,15 +8,26 @@
 
 #include <stdint.h>
 
-/*
- * Callbacks that decide how long a shrink may go on, for a caller whose time budget changes meanwhile. `runs` is the
- * number of runs so far.
- */
-struct shrink_clock {
+/* What a search knows of the cause that a shrink has named. */
+enum cause_news {
+	CAUSE_IS_NEW,
+	CAUSE_IS_VERIFIED, /* the shrink goes on, but an earlier find has already verified its remedy */
+	CAUSE_HAS_FIND,    /* the run now belongs to an earlier find, so the shrink ends and stores nothing */
+};
+
+/* The callbacks with which a search guides a shrink, because its account and its finds change meanwhile. */
+struct shrink_guide {
 	void *ctx;
-	bool (*may_go_on)(void *ctx, uint64_t runs);
+	bool knows_syncs; /* earlier finds are missing syncs, so it pays to name a chain's sync before reducing it */
+	bool (*is_late)(void *ctx); /* returns whether only the runs that name the cause may still be made */
 	bool (*may_polish)(void *ctx);
-	bool (*postpones)(void *ctx); /* asked once for a chain; if true, shrinking stops for now */
+	/* Is called between passes, and may make runs. It returns true as for CAUSE_HAS_FIND. */
+	bool (*has_joined)(void *ctx);
+	/*
+	 * Compares the best run so far with the earlier finds, and takes over what *named holds. Without `is_final`, the
+	 * run may still get other faults and further causes.
+	 */
+	enum cause_news (*compare)(void *ctx, struct find_record *named, bool is_final);
 };
 
 struct shrink_progress {
@@ -40,13 +51,15 @@ struct shrink_request {
 	/* The search's trial that has just made the run. Further runs use its result and its snapshots. May be NULL. */
 	const struct trial *origin;
 	uint64_t keep_inputs; /* as in struct run_options */
-	/* 0: no limit. Two runs always count: the recorded run, and the smallest once more for `to`. */
+	/*
+	 * The most runs for making the run smaller, or 0 for no limit. Two always count: the recorded run, and the smallest
+	 * once more for `to`. Each pass that names or proves a cause may make as many again.
+	 */
 	uint64_t max_runs;
-	int64_t max_ms;                   /* no further candidate starts after this wall-clock time; 0: no limit */
-	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
+	int64_t max_ms;                   /* after this wall-clock time, only the cause is still named; 0: no limit */
+	const struct shrink_guide *guide; /* may be NULL */
 	int64_t deadline_ms;              /* as in struct trial, for all runs but the one for `to` */
 	struct shrink_progress *progress; /* receives the progress; may be NULL */
-	uint64_t polish_until;            /* after so many runs, times and counts are no longer bisected; 0: no limit */
 	unsigned varied; /* the dimensions whose values a search has chosen; the user's costs and CPUs stay */
 	struct passing_run passing;
 	bool only_draws; /* shrink_run() fails unless a draw of Go is the cause */
@@ -54,7 +67,8 @@ struct shrink_request {
 
 struct shrink_report {
 	enum setup_state setup; /* of the smallest run */
-	uint64_t runs;
+	/* The causes have a remedy that no run has tried, or syncs for several losses that were not reduced. */
+	bool has_untried_remedy;
 	bool differs; /* the plain run at the end has not failed in the same way */
 	int signal;   /* that ended the search early, or 0; the caller should pass it to sweep_reraise() */
 };
@@ -65,7 +79,7 @@ struct shrink_report {
  *
  * Returns 0 if request->to holds the smallest run found and *f describes it, which is also so after one signal or the
  * deadline. Returns -1 with *e if the run does not fail again, if a signal or the deadline ends the first repetition,
- * or after a second signal. The directory and *f are then unchanged.
+ * after a second signal, or if the guide has found an earlier find. The directory and *f are then unchanged.
  */
 int shrink_run(const struct shrink_request *request, struct find_record *f, struct shrink_report *report,
 	       struct err *e);

@@ -89,34 +89,24 @@ bool shrinker_is_stopped(const struct shrinker *s)
 
 bool shrinker_out_of_time(const struct shrinker *s)
 {
-	if (s->is_postponed || deadline_has_passed(s->deadline_ms))
-		return true;
-	if (s->clock)
-		return !s->clock->may_go_on(s->clock->ctx, s->charged);
-	return s->max_ms && sweep_now_ms() - s->started_ms >= s->max_ms;
+	return deadline_has_passed(s->deadline_ms) || (s->guide && s->guide->is_late(s->guide->ctx)) ||
+	       (s->max_ms && sweep_now_ms() - s->started_ms >= s->max_ms);
 }
 
-/*
- * Returns how many runs the present pass may still make. It leaves those reserved for later passes, and one for the
- * final run directory.
- */
-static uint64_t runs_left(const struct shrinker *s)
+void shrinker_allow(struct shrinker *s, enum shrink_stage stage, unsigned late_runs)
 {
-	uint64_t taken = s->charged + s->reserved + 1;
-	uint64_t left = s->max_runs ? s->max_runs - MIN(taken, s->max_runs) : UINT64_MAX;
+	const uint64_t taken = 2 + (stage == STAGE_REDUCE || stage == STAGE_POLISH ? s->reducing : 0);
 
-	if (shrinker_is_stopped(s) || s->is_postponed || s->e.msg[0])
-		return 0;
-	if (s->ignores_budget)
-		return UINT64_MAX;
-	if (shrinker_out_of_time(s))
-		return MIN(left, s->granted - MIN(s->charged, s->granted));
-	return left;
+	s->pass_limit = s->charged + MIN(s->max_runs - MIN(taken, s->max_runs), UINT64_MAX - s->charged);
+	s->late_limit = s->charged + late_runs;
 }
 
 bool shrinker_spent(const struct shrinker *s)
 {
-	return !runs_left(s);
+	if (shrinker_is_stopped(s) || s->has_joined || s->e.msg[0])
+		return true;
+	return !s->ignores_budget &&
+	       ((s->max_runs && s->charged >= s->pass_limit) || (s->charged >= s->late_limit && shrinker_out_of_time(s)));
 }
 
 /* ---- attempts ---- */
@@ -459,7 +449,7 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 {
 	int found = -1;
 
-	for (size_t i = 0; found < 0 && i < n && runs_left(s); i++) {
+	for (size_t i = 0; found < 0 && i < n && !shrinker_spent(s); i++) {
 		struct attempt a;
 
 		if (shortens_test_of_promise(s, &c[i]) || !prepare(s, &c[i], &a) || map_get(&s->seen, a.digest) ||
@@ -480,7 +470,7 @@ bool shrinker_probe(struct shrinker *s, const struct candidate *c, struct run_re
 {
 	struct attempt a = {0};
 
-	if (runs_left(s) && prepare(s, c, &a)) {
+	if (!shrinker_spent(s) && prepare(s, c, &a)) {
 		a.is_probe = true;
 		a.may_be_cut = s->accepted; /* other callers take a missing result for an answer */
 		a.cut_ns = 0;
@@ -608,8 +598,8 @@ bool shrinker_undo_early_ends(struct shrinker *s)
 	s->draws = DRAWS_IRRELEVANT;
 	s->setup = SETUP_OPEN;
 	s->needs_posix = s->needs_throttle = s->needs_age = s->fewest_faults = s->fewest_losses = false;
-	s->inexact_losses = s->shortest_stall = s->tear_needs_no_sync = false;
-	s->accepted = s->charged = s->cut = s->timeouts = s->machine = 0;
+	s->inexact_losses = s->shortest_stall = s->tear_needs_no_sync = s->has_untried_remedy = s->met_limit = s->was_late = false;
+	s->accepted = s->charged = s->reducing = s->cut = s->timeouts = s->machine = 0;
 	strvec_clear(&s->needed_variables);
 	causes_clear(&s->causes);
 	failure_clear(&s->failure);

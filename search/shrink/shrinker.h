@@ -23,6 +23,17 @@
 
 enum { FEW_FAULTS = 3 }; /* a reader can follow this many faults, so merging them only polishes */
 
+/*
+ * The stages of a shrink. The passes that reduce or polish share max_runs. Each of the others has as many runs for itself,
+ * so a long plan cannot use up the runs that name its cause.
+ */
+enum shrink_stage {
+	STAGE_REDUCE, /* removes and simplifies faults */
+	STAGE_POLISH, /* lowers counts; it is skipped unless shrinker_may_polish() */
+	STAGE_NAME,   /* finds what the failure needs, and tries a remedy once */
+	STAGE_PROVE,  /* tries a remedy on other runs, and finds out where else the failure occurs */
+};
+
 /* The result of a candidate's run. ANSWER_FAILS means that it fails in the same way as the recorded run. */
 enum answer {
 	ANSWER_NONE, /* the run has no result, or none for the test */
@@ -72,8 +83,7 @@ struct shrinker {
 	struct run_options *o; /* loaded from the run directory */
 	uint64_t max_runs;     /* 0: no limit */
 	int64_t max_ms;
-	const struct shrink_clock *clock; /* in place of max_ms; or NULL */
-	uint64_t polish_until;            /* this member and the next are as in struct shrink_request */
+	const struct shrink_guide *guide; /* this member and the next are as in struct shrink_request */
 	unsigned varied;
 	struct passing_run passing; /* this member and the next are as in struct shrink_request */
 	bool only_draws;
@@ -126,19 +136,22 @@ struct shrinker {
 	bool inexact_losses;     /* that pass met a random disk state that lose= cannot describe */
 	bool shortest_stall;     /* pass_stall() ended within the budget */
 	bool tear_needs_no_sync; /* the best run loses power during the operation that it tears */
+	bool has_untried_remedy; /* as in struct shrink_report */
 	struct causes causes;    /* the causes of the best run, which the last passes add */
 
 	struct early_end early;
-	bool is_postponed;      /* shrink_clock.postpones() has stopped the shrink */
+	bool has_joined;        /* the guide has ended the shrink, because its run belongs to an earlier find */
 	struct candidate first; /* the recorded run */
 
 	uint64_t runs;       /* the number of runs that were really made */
-	uint64_t lock_runs;  /* those of them that tried a lock on similar runs; a search's budget leaves them out */
 	uint64_t charged;    /* the results that passes have asked for, cached ones included; max_runs limits this */
 	uint64_t cut;        /* the number of candidates that were abandoned at cut_ns */
 	uint64_t timeouts;   /* the candidates that reached the wall-clock limit */
-	uint64_t reserved;   /* the runs of the budget that are set aside for later passes */
-	uint64_t granted;    /* the present pass ignores the time limit until `charged` reaches this */
+	uint64_t reducing;   /* the part of `charged` that passes of STAGE_REDUCE and STAGE_POLISH have asked for */
+	uint64_t pass_limit; /* the present pass may make runs until `charged` reaches this */
+	uint64_t late_limit; /* it may do so even after the time limit, until `charged` reaches this */
+	bool met_limit;      /* max_runs or the time limit has stopped a pass */
+	bool was_late;       /* it was the time limit */
 	bool ignores_budget; /* only a signal, an error or the deadline prevents a run */
 	int64_t started_ms;
 	int signal;
@@ -280,18 +293,22 @@ bool shrinker_spent(const struct shrinker *s);
  * nothing.
  */
 bool shrinker_is_stopped(const struct shrinker *s);
-/*
- * Returns whether the shrink's time is up, by max_ms, the caller's clock or the deadline, or because it is postponed.
- */
+/* Returns whether the shrink's time is up, by max_ms, the guide or the deadline. */
 bool shrinker_out_of_time(const struct shrinker *s);
 /*
  * Returns whether the budget allows runs that only lower a number, and do not change what the failure is seen to need.
  */
 static inline bool shrinker_may_polish(const struct shrinker *s)
 {
-	return !shrinker_spent(s) && (!s->polish_until || s->charged < s->polish_until) &&
-	       (!s->clock || s->clock->may_polish(s->clock->ctx));
+	return !shrinker_spent(s) && (!s->guide || s->guide->may_polish(s->guide->ctx));
 }
+/* Gives the pass that begins now its runs. It may make `late_runs` of them after the time limit, until the deadline. */
+void shrinker_allow(struct shrinker *s, enum shrink_stage stage, unsigned late_runs);
+/*
+ * Shows the best run with s->causes to the guide, and returns its answer. `is_final` is as for shrink_guide.compare().
+ * After CAUSE_HAS_FIND, no pass makes a further run.
+ */
+enum cause_news shrinker_compare(struct shrinker *s, bool is_final);
 
 /* ---- the passes, in the order of passes.c ---- */
 
@@ -337,24 +354,14 @@ void pass_decision_cause(struct shrinker *s);
 void pass_power_cause(struct shrinker *s);
 void pass_machine_cause(struct shrinker *s);
 void pass_failed_calls_cause(struct shrinker *s);
-void pass_values_cause(struct shrinker *s);
-
+/* Adds the cause that lists the unusual values of -vary which the best run has, if it has any. */
+void values_add_cause(const struct shrinker *s, struct causes *causes);
 /*
- * Each runs_for_NAME() returns how many runs of the budget to reserve for the shrinking step pass_NAME(). That step
- * makes those runs even after the time limit, until the deadline.
+ * Names the missing sync of the best run, tries it once, and compares it with the earlier finds. It leaves s->causes as
+ * they are.
  */
-unsigned runs_for_age(const struct shrinker *s);
-unsigned runs_for_values(const struct shrinker *s);
-unsigned runs_for_late_faults(const struct shrinker *s);
-unsigned runs_for_failed_calls(const struct shrinker *s);
-unsigned runs_for_failed_calls_cause(const struct shrinker *s);
-unsigned runs_for_fixed_rounds(const struct shrinker *s);
-unsigned runs_for_stall(const struct shrinker *s);
-unsigned runs_for_machine(const struct shrinker *s);
-unsigned runs_for_order(const struct shrinker *s);
-unsigned runs_for_race(const struct shrinker *s);
-/* Returns how many runs the search for switches must leave for pass_decision_cause(), which obeys the time limit. */
-unsigned runs_for_decision(const struct shrinker *s);
+void power_compare_sync(struct shrinker *s);
+
 /* Returns whether the best run fills a store. A candidate that cannot use the best run's snapshots repeats that. */
 bool shrinker_is_aged(const struct shrinker *s);
 /* Appends a line to the find's report that says whether the failure needs its aged store, if the best run has one. */

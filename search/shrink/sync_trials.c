@@ -152,7 +152,9 @@ static struct neighbour_results try_some_neighbours(struct shrinker *s, const js
 
 struct neighbour_results try_neighbours(struct shrinker *s, const json_t *remedy)
 {
-	return try_some_neighbours(s, remedy, NEIGHBOURS_MAX);
+	const bool affords_more = !s->guide || s->guide->may_polish(s->guide->ctx);
+
+	return try_some_neighbours(s, remedy, affords_more ? NEIGHBOURS_MAX : NEIGHBOURS_MIN);
 }
 
 /* ---- a lock ---- */
@@ -237,14 +239,12 @@ struct neighbour_results try_lock(struct shrinker *s, const struct cause *cause,
 	constexpr size_t LATE_THREADS_MAX = 3;
 	const json_t *holds = json_object_get(cause->details, "holds");
 	const bool has_room = json_array_size(s->best.cfg.switches) + 1 + EARLIER_LINES <= SWITCHES_MAX;
-	const uint64_t runs_before = s->runs;
 	struct neighbour_results r = {};
 
 	for (size_t i = 0; has_room && i < MIN(json_array_size(holds), LATE_THREADS_MAX) && !r.fails_alike; i++)
 		r.fails_alike = r.was_late = fails_if_late(s, cause->remedy, json_array_get(holds, i), threads);
 	if (!r.fails_alike)
 		r = try_some_neighbours(s, cause->remedy, LOCK_NEIGHBOURS);
-	s->lock_runs += s->runs - runs_before;
 	return r;
 }
 
@@ -252,7 +252,7 @@ struct neighbour_results try_lock(struct shrinker *s, const struct cause *cause,
 
 bool neighbours_pass(const struct neighbour_results *r)
 {
-	return !r->fails_alike && !r->failed_otherwise && 2 * r->passed > r->wanted;
+	return r->passed_before || (!r->fails_alike && !r->failed_otherwise && 2 * r->passed > r->wanted);
 }
 
 void neighbours_say_doubt(struct cause *cause, const struct neighbour_results *r, const char *syncs)

@@ -22,13 +22,15 @@ bool fails_without_recovery(struct shrinker *s, const json_t *op, const json_t *
 struct neighbour_results {
 	unsigned wanted; /* the number that was to be tried */
 	unsigned passed, failed_otherwise;
+	bool passed_before; /* none was tried, because those of an earlier find have passed with this remedy */
 	bool fails_alike; /* one has shown the failure, which ends the trial */
 	bool was_late;    /* in that run, try_lock() had delayed a thread before the locked lines */
 };
 
 /*
  * Runs the first close neighbours of `simrun retest` with the remedy. One passing run can be luck, because a sync also
- * changes what later faults hit. The budget does not limit these runs, but costly runs get fewer neighbours.
+ * changes what later faults hit. The budget does not limit these runs, but costly runs get fewer neighbours, and so
+ * does a search that cannot afford to polish.
  */
 struct neighbour_results try_neighbours(struct shrinker *s, const json_t *remedy);
 /*

@@ -147,7 +147,8 @@ void find_explain(struct find *find)
 	find->ingredients |= find->stall_ns ? INGREDIENT_STALL : 0;
 	if (find_symptom_is_cause(find)) /* its remedy would also hide other failures, such as lost writes */
 		return;
-	avoidance_learn(&find->avoidance, &find->record.causes, &find->record.plan);
+	avoidance_learn(&find->avoidance, find->has_untried_remedy ? &(struct causes){} : &find->record.causes,
+			&find->record.plan);
 	if (!find->pin) /* a run with several actions would join this find, while a pin makes further runs to check */
 		avoidance_learn_action(&find->avoidance, &find->record.plan);
 	describe_avoidance(find);
@@ -290,6 +291,13 @@ const struct cause *find_proved_cause(const struct find *find)
 	return NULL;
 }
 
+bool find_has_proved_sync(const struct find *find)
+{
+	const struct cause *cause = find_proved_cause(find);
+
+	return cause && json_object_get(cause->remedy, "durable");
+}
+
 void find_free(struct find *find)
 {
 	find_record_clear(&find->record);
@@ -336,7 +344,6 @@ bool find_take_if_simpler(struct find *find, struct find *other)
 		find_add_also(find, own.failure.text);
 	find->demands = other->demands;
 	find->is_diffuse = other->is_diffuse;
-	find->is_postponed = other->is_postponed;
 	find->index = other->index;
 	find->stall_ns = other->stall_ns;
 	return true;

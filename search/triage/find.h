@@ -68,8 +68,7 @@ struct find {
 	uint64_t next_probed_run; /* runs with lower numbers get no check of their cause */
 	uint64_t last_run;        /* the last run that find_count() has counted */
 	uint64_t examined_run;    /* the last counted run that had waited in the queue of triage */
-	bool is_postponed;        /* shrinking was stopped in favour of the search, and must still be resumed */
-	bool resumed;             /* shrinking was resumed after it had been cut short */
+	bool has_untried_remedy;  /* as in struct shrink_report, so later runs do not get it */
 	uint64_t refused;         /* for a pin: trial.index + 1 of the last run that needed another message or file */
 	bool site_seen;           /* for a pin: some run has contained the message or file of the pinned fault */
 	size_t *groups, ngroups;  /* the find's symptoms, as indexes into finds.groups */
@@ -169,6 +168,8 @@ void find_add_also(struct find *find, const char *text);
 void find_add_test(struct find *find, const char *text);
 /* Returns the find's cause whose remedy has made the shrunk run pass, or NULL. */
 const struct cause *find_proved_cause(const struct find *find);
+/* Returns whether that cause is a missing sync. */
+bool find_has_proved_sync(const struct find *find);
 
 bool find_shares_symptom(const struct find *a, const struct find *b);
 /*

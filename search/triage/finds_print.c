@@ -190,7 +190,8 @@ static bool goes_before(const struct find *a, const struct find *b)
 		return causes_need_posix(&b->record.causes);
 	if (unexplained_rank(a) != unexplained_rank(b))
 		return unexplained_rank(a) < unexplained_rank(b);
-	return a->harm < b->harm;
+	/* A later find may have been explained first. */
+	return a->harm != b->harm ? a->harm < b->harm : !a->pin && !b->pin && a->run < b->run;
 }
 
 /*

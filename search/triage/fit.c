@@ -22,17 +22,10 @@ bool triage_has_avoided(const struct trial *t, const struct find *find)
 	return recipe->avoids && t->run > find->avoided_after && !avoidance_is_empty(&find->avoidance);
 }
 
-static bool has_proved_sync(const struct find *find)
-{
-	const struct cause *cause = find_proved_cause(find);
-
-	return cause && json_object_get(cause->remedy, "durable");
-}
-
 bool triage_rules_out(struct trial *t, const struct find *find)
 {
 	return signature_rules_out(signature(find), signature_of_run(t)) ||
-	       (has_proved_sync(find) && triage_has_avoided(t, find));
+	       (find_has_proved_sync(find) && triage_has_avoided(t, find));
 }
 
 bool triage_has_new_cause(const struct triage *tr, struct trial *t, size_t group)
@@ -53,7 +46,7 @@ bool triage_checks_cause(const struct triage *tr, struct trial *t, const struct 
 					!(find->ingredients & INGREDIENT_LOST_OPERATION) && !find->avoidance.remedy;
 
 	return find->record.shrunk && !find_is_accepted(find) && t->res.disks.len && t->run >= find->next_probed_run &&
-	       (has_proved_sync(find) || needs_only_restart) && triage_may_shrink(tr, t) && triage_affords_a_run(tr);
+	       (find_has_proved_sync(find) || needs_only_restart) && triage_may_shrink(tr, t) && triage_affords_a_run(tr);
 }
 
 bool triage_may_tolerate(const struct triage *tr, const struct trial *t)
@@ -124,21 +117,45 @@ struct find *triage_hiding_find(const struct triage *tr, struct trial *t, size_t
 	return NULL;
 }
 
+/*
+ * Returns whether a run that has `faults` of its plan is likely to shrink to fewer than the find's chain has. Another
+ * chain of about the same length costs over a hundred runs, and mostly ends as long.
+ */
+static bool promises_shorter(const struct plan *plan, size_t faults, const struct find *find)
+{
+	return faults * (plan_is_chain(plan) ? 2 : 1) <= plan_count_faults(&find->record.plan, INT64_MAX);
+}
+
 struct find *triage_find_with_longer_chain(const struct triage *tr, struct trial *t, size_t group)
 {
 	const size_t faults = plan_count_faults(trial_applied(t), failure_time(&t->res));
 
-	if (triage_postpones_chains(tr) && plan_is_chain(trial_applied(t)))
-		return NULL;
-	for (size_t i = 0; i < tr->finds.n && triage_may_shrink(tr, t) && triage_has_time(tr); i++) {
+	for (size_t i = 0; i < tr->finds.n && triage_may_shrink(tr, t) && triage_affords_a_run(tr); i++) {
 		struct find *find = tr->finds.v[i];
 
 		if (find_has_group(find, group) && find->record.shrunk && plan_is_chain(&find->record.plan) &&
 		    triage_fits(t, find) && find->simpler_tries < SIMPLER_TRIES &&
-		    faults <= plan_count_faults(&find->record.plan, INT64_MAX))
+		    promises_shorter(trial_applied(t), faults, find))
 			return find;
 	}
 	return NULL;
+}
+
+bool triage_would_replace(const struct exam *x, const struct find *find, const struct find *own)
+{
+	return find_needs_more_values(find, own) || (x->seeks_simpler && plan_count_faults(&own->record.plan, INT64_MAX) <
+									 plan_count_faults(&find->record.plan, INT64_MAX));
+}
+
+bool triage_was_overtaken(const struct triage *tr, const struct trial *t, size_t group)
+{
+	for (size_t i = 0; i < tr->finds.n; i++) {
+		const struct find *find = tr->finds.v[i];
+
+		if (find_has_group(find, group) && (find->pin || find->run <= t->run || find_symptom_is_cause(find)))
+			return false;
+	}
+	return !t->postponed && finds_of_group(&tr->finds, group);
 }
 
 bool triage_wants_sample(const struct triage *tr, struct trial *t, size_t group)
@@ -159,6 +176,8 @@ struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_
 	struct find *fitting = NULL, *first = finds_of_group(&tr->finds, group);
 	unsigned remedies = 0;
 
+	if (t->kept && triage_may_shrink(tr, t) && triage_was_overtaken(tr, t, group))
+		return NULL;
 	for (size_t i = 0; i < tr->finds.n; i++) {
 		struct find *find = tr->finds.v[i];
 
@@ -181,4 +200,12 @@ struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_
 	if (triage_harsher_find(&tr->finds, group, harm_of_plan(trial_applied(t))))
 		return NULL;
 	return first && !find_is_accepted(first) && !may_sample ? first : NULL;
+}
+
+struct find *triage_find_without_runs(const struct triage *tr, struct trial *t, size_t group)
+{
+	if (triage_hiding_find(tr, t, group) || triage_find_with_longer_chain(tr, t, group) ||
+	    triage_run_is_likelier(tr, t, group))
+		return NULL;
+	return triage_obvious_find(tr, t, group);
 }

@@ -2,7 +2,7 @@
 #ifndef SEARCH_TRIAGE_FIT_H
 #define SEARCH_TRIAGE_FIT_H
 
-#include "search/triage/triage.h"
+#include "search/triage/queue.h"
 
 /* Returns whether the run was made with the options that avoid the find's cause. */
 bool triage_has_avoided(const struct trial *t, const struct find *find);
@@ -40,10 +40,17 @@ struct find *triage_harsher_find(const struct finds *f, size_t group, enum harm 
 struct find *triage_hiding_find(const struct triage *tr, struct trial *t, size_t group);
 /*
  * Returns a find with the symptom `group` whose plan is still a long one that a generator chose, if this run can have
- * its cause and had no more faults until it failed. Otherwise returns NULL. Such a plan seldom shrinks further, but a
+ * its cause and had clearly fewer faults until it failed. Otherwise returns NULL. Such a plan seldom shrinks further, but a
  * hunt often reaches the same bug again with fewer faults.
  */
 struct find *triage_find_with_longer_chain(const struct triage *tr, struct trial *t, size_t group);
+/* Returns whether the shrunk run `own`, which has the cause of `find`, is to become that find's run if it is simpler. */
+bool triage_would_replace(const struct exam *x, const struct find *find, const struct find *own);
+/*
+ * Returns whether the run was the first with its symptom, but a later and cheaper one has been explained before it. The
+ * two may be different bugs, so only further runs may join them.
+ */
+bool triage_was_overtaken(const struct triage *tr, const struct trial *t, size_t group);
 /*
  * Returns whether the run may be shrunk, in case it has another cause than the finds of its symptom. That ends when a
  * few such shrinks have shown nothing new. When time is up, only a run that certainly has a new cause is still wanted.
@@ -51,5 +58,7 @@ struct find *triage_find_with_longer_chain(const struct triage *tr, struct trial
 bool triage_wants_sample(const struct triage *tr, struct trial *t, size_t group);
 /* Returns the find that the run's symptom belongs to, or NULL if further runs must decide. */
 struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_t group);
+/* Does the same, but also returns NULL if further runs could show that this run is a better find than that. */
+struct find *triage_find_without_runs(const struct triage *tr, struct trial *t, size_t group);
 
 #endif

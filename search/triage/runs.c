@@ -3,7 +3,7 @@
 #include "base/mem.h"
 #include "run/result.h"
 #include "search/dimension/dimension.h"
-#include "search/hunt/recipe.h"
+#include "search/triage/joining.h"
 
 /* Unless the user has set a limit, a chain of faults gets this many times the usual runs for shrinking. */
 enum { CHAIN_FACTOR = 3 };
@@ -15,133 +15,84 @@ int64_t triage_left_ms(const struct triage *tr)
 	return tr->o->run.for_s ? tr->o->run.for_s * 1000 - tr->en->tally.elapsed_ms : INT64_MAX;
 }
 
-/*
- * Returns whether the hunt has found all the failures that it was asked for. That includes the unconfirmed failure
- * under examination, which is not yet in the tally.
- */
-static bool has_enough(const struct triage *tr)
-{
-	const struct trial *t = tr->examined;
-
-	return tr->en->tally.found || tr->en->tally.enough ||
-	       (tr->o->run.until_fail && t && t->is_unconfirmed && !outcome_unclear(&t->res));
-}
-
 bool triage_search_goes_on(const struct triage *tr)
 {
-	return !tr->search_ended && !has_enough(tr) && tr->started < tr->en->tally.total && triage_left_ms(tr) > 0;
-}
-
-/*
- * Returns whether the search continues while triage shrinks. It does not under -runs or -max-failures, because those
- * would be spent on a failure that later runs will avoid once its cause is known.
- */
-bool triage_is_beside_search(const struct triage *tr)
-{
-	const struct run_options *o = &tr->o->run;
-
-	return o->jobs > 1 && !o->max_runs && !o->max_failures && triage_search_goes_on(tr);
-}
-
-/* Returns how many optional runs triage may still make. Without -for, the result must not depend on the time. */
-static uint64_t runs_left(const struct triage *tr)
-{
 	const struct tally *tally = &tr->en->tally;
-	const double for_ms = (double)tr->o->run.for_s * 1000;
-	uint64_t planned = tally->total;
 
-	if (has_enough(tr))
-		planned = tr->started;
-	else if (tr->o->run.for_s)
-		planned = MIN(planned, (uint64_t)((double)tr->started * for_ms / (double)MAX(tally->elapsed_ms, 1)));
-	return budget_optional_runs(planned, tr->runs);
+	return !tr->search_ended && !tally->found && !tally->enough && tr->started < tally->total &&
+	       triage_left_ms(tr) > 0;
 }
 
-bool triage_postpones_chains(const struct triage *tr)
+struct balance triage_balance(const struct triage *tr)
 {
-	return tr->started < tr->resuming_run && triage_search_goes_on(tr) &&
-	       !budget_is_ending(tr->o->run.for_s * 1000, tr->en->tally.elapsed_ms);
-}
-
-bool triage_has_time(const struct triage *tr)
-{
-	return budget_may_revisit(tr->o->run.for_s * 1000, tr->en->tally.elapsed_ms, tr->ms);
+	return (struct balance){.search_us = tr->en->searching.cost_us,
+				.explaining_us = tr->en->explaining.cost_us,
+				.usual_us = tr->passed.cost_us / MAX(tr->passed.runs, (uint64_t)1)};
 }
 
 bool triage_affords_a_run(const struct triage *tr)
 {
-	return runs_left(tr) && triage_has_time(tr);
-}
+	constexpr size_t OPTIONAL_WAITING_MAX = 4;
 
-/* The budget of one shrink. It is the context of the callbacks of struct shrink_clock. */
-struct claim {
-	const struct triage *tr;
-	struct explaining x;
-	bool is_postponed;
-};
-
-static const struct explaining *update(struct claim *c)
-{
-	c->x.spent_ms = c->tr->en->tally.elapsed_ms - c->x.began_ms;
-	c->x.waiting = 0;
-	for (size_t i = 0; i < c->tr->nqueued; i++)
-		c->x.waiting += !c->tr->queue[i]->postponed;
-	c->x.waiting += c->tr->further_symptoms;
-	return &c->x;
-}
-
-static bool may_go_on(void *ctx, uint64_t runs)
-{
-	struct claim *c = ctx;
-
-	c->x.runs = runs;
-	return budget_may_explain(update(c));
-}
-
-static bool postpones(void *ctx)
-{
-	struct claim *c = ctx;
-
-	return c->is_postponed = budget_postpones_explaining(update(c));
-}
-
-static bool may_polish(void *ctx)
-{
-	return budget_may_polish(update(ctx));
-}
-
-static struct claim claim_time(const struct triage *tr, struct explaining x)
-{
-	x.for_ms = tr->o->run.for_s * 1000;
-	x.began_ms = tr->en->tally.elapsed_ms;
-	x.holds_search = triage_search_goes_on(tr) && !triage_is_beside_search(tr);
-	x.may_overrun |= tr->o->watcher != NULL;
-	if (tr->examined && !tr->o->shrink_given && plan_is_chain(trial_applied(tr->examined)) &&
-	    !recipe_stall_ns(tr->examined->user)) /* a find with a stall is never resumed */
-		x.chain_calls = recipe_own_calls(tr->examined->user, &tr->examined->res);
-	x.chain_ms = tr->examined ? tr->examined->res.real_ms : 0;
-	return (struct claim){.tr = tr, .x = x};
+	if (triage_left_ms(tr) <= 0)
+		return false;
+	return budget_has_surplus(triage_balance(tr)) ||
+	       (!side_job_current() && triage_search_goes_on(tr) && queue_count_waiting(tr) < OPTIONAL_WAITING_MAX);
 }
 
 static int64_t deadline_ms(const struct triage *tr)
 {
-	return tr->decides ? 0 : tr->deadline_ms;
+	return tr->current && tr->current->decides ? 0 : tr->deadline_ms;
+}
+
+/* Returns the number of failures in the queue that may become finds of their own. */
+static int64_t count_new_failures(const struct triage *tr)
+{
+	int64_t count = 0;
+
+	for (size_t i = 0; i < tr->nexams; i++)
+		count += tr->exams[i]->urgency == URGENCY_NEW && (tr->exams[i]->job || !tr->exams[i]->t->postponed);
+	return count;
+}
+
+/*
+ * Implements shrink_guide.is_late(). A new failure is late when the time until the deadline is just enough to name its
+ * cause and those of the other new ones. Any other shrink is late soon after -for.
+ */
+static bool is_late(void *ctx)
+{
+	constexpr uint64_t DROPPING_RUNS = 8; /* these usually suffice to drop the faults that a failure does not need */
+	constexpr int64_t NAMING_RUNS = 20;
+	constexpr int64_t OVERRUN_MS = 5000;
+	const struct exam *x = ctx;
+	const struct triage *tr = x->tr;
+	const struct spent spent = x->job->spent;
+
+	if (x->progress.runs < DROPPING_RUNS)
+		return false;
+	if (x->urgency != URGENCY_NEW || !deadline_ms(tr))
+		return triage_left_ms(tr) <= 0 && spent.real_ms >= OVERRUN_MS;
+	return deadline_ms(tr) - sweep_now_ms() <
+	       count_new_failures(tr) * NAMING_RUNS * spent.real_ms / (int64_t)spent.runs;
+}
+
+static bool may_polish(void *ctx)
+{
+	const struct exam *x = ctx;
+
+	return budget_may_polish(triage_balance(x->tr), x->job->spent.cost_us, triage_search_goes_on(x->tr));
 }
 
 /* ---- runs ---- */
 
 void triage_probe(struct triage *tr, struct probe_request request, struct run_result *res)
 {
-	const int64_t start = sweep_now_ms();
-
 	*res = (struct run_result){.cls = CLASS_HARNESS};
 	request.deadline_ms = deadline_ms(tr);
 	if (tr->en->tally.signal || deadline_has_passed(request.deadline_ms))
 		return;
-	request.origin = tr->examined;
-	tr->en->tally.signal = shrink_probe(&request, res);
-	tr->runs++;
-	tr->ms += sweep_now_ms() - start;
+	request.origin = tr->current ? tr->current->t : NULL;
+	tr->en->tally.signal = shrink_probe(&request, res) ?: tr->en->tally.signal;
 }
 
 bool triage_passes(struct triage *tr, struct probe_request request)
@@ -176,53 +127,55 @@ void triage_note_setup(const struct triage *tr, struct find *find, enum setup_st
 			find->record.shrunk ? "needs" : "has");
 }
 
-bool triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to, struct explaining x)
+static bool has_proved_sync(const struct finds *f)
 {
-	const int64_t start = sweep_now_ms();
-	struct claim claim = claim_time(tr, x);
-	const struct shrink_clock clock = {&claim, may_go_on, may_polish, postpones};
-	const uint64_t run_calls = tr->examined ? recipe_own_calls(tr->examined->user, &tr->examined->res) : 0;
+	for (size_t i = 0; i < f->n; i++)
+		if (!find_is_accepted(f->v[i]) && find_has_proved_sync(f->v[i]))
+			return true;
+	return false;
+}
+
+void triage_shrink(struct exam *x, struct find *find, const char *to)
+{
+	struct triage *tr = x->tr;
+	const struct shrink_guide guide = {.ctx = x,
+					   .knows_syncs = has_proved_sync(&tr->finds),
+					   .is_late = is_late,
+					   .may_polish = may_polish,
+					   .has_joined = join_later_find,
+					   .compare = join_by_cause};
 	const bool lengthens = !tr->o->shrink_given && plan_is_chain(&find->record.plan);
 	const struct shrink_request request = {.to = to,
-					       .origin = tr->examined,
-					       .symptom = failure_key(&tr->finds.groups.v[group].failure),
+					       .origin = x->t,
+					       .symptom = failure_key(&tr->finds.groups.v[x->group].failure),
 					       .keeps_anomalies =
 						       finds_pin_of_other_anomaly(&tr->finds, &find->record.failure),
 					       .keep_inputs = tr->o->run.keep_inputs,
 					       .max_runs = tr->o->shrink_runs * (lengthens ? CHAIN_FACTOR : 1),
 					       .varied = ~dimensions_given(&tr->o->run),
-					       .polish_until = budget_polishing_runs(runs_left(tr), run_calls),
 					       .passing = tr->passing,
 					       .deadline_ms = deadline_ms(tr),
-					       .progress = &tr->progress,
-					       .clock = &clock};
+					       .progress = &x->progress,
+					       .guide = &guide};
 	struct shrink_report report = {.signal = tr->en->tally.signal};
 	struct err e = {0};
 	bool shrunk;
 
-	tr->shrinking = find;
-	tr->progress = (struct shrink_progress){0};
-	shrunk = !tr->en->tally.signal && !deadline_has_passed(request.deadline_ms) &&
+	x->shrinking = find;
+	x->progress = (struct shrink_progress){0};
+	shrunk = !report.signal && !deadline_has_passed(request.deadline_ms) &&
 		 shrink_run(&request, &find->record, &report, &e) == 0;
-	tr->shrinking = NULL;
+	x->shrinking = NULL;
+	tr->en->tally.signal = report.signal ?: tr->en->tally.signal;
 	if (shrunk) {
+		find->has_untried_remedy = report.has_untried_remedy;
 		find_explain(find);
-		find->is_postponed = claim.is_postponed;
 		find->record.lacks_retry &= find->harm > HARM_JITTER;
 		triage_note_setup(tr, find, report.setup);
-	} else if (deadline_has_passed(request.deadline_ms) && !report.differs && !find->record.shrunk) {
+	} else if (deadline_has_passed(request.deadline_ms) && !report.differs) {
 		find_say_as(&find->record.notes, ROLE_NOTE,
 			    "no time was left for shrinking; run simrun shrink to find the cause");
-	} else if (!report.signal && !(tr->examined && tr->examined->is_unconfirmed)) {
+	} else if (!report.signal && !x->joined) {
 		reporter_message(&tr->en->reporter, "%s is not shrunk: %s", find->record.dir, e.msg);
 	}
-	/* After a signal no further run can confirm the failure, and it must not be lost. */
-	if (tr->examined && (shrunk || (report.signal && !report.differs)))
-		tr->examined->is_unconfirmed = false;
-	tr->en->tally.signal = report.signal;
-	if (claim.is_postponed && !triage_postpones_chains(tr))
-		tr->resuming_run = tr->started + SEARCH_RUNS_BETWEEN;
-	tr->runs += report.runs;
-	tr->ms += sweep_now_ms() - start;
-	return shrunk;
 }

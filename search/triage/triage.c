@@ -4,13 +4,14 @@
  * remedy. If a find of the symptom fits, and no remedy or pin needs a test, triage_add() assigns the run at once.
  * Otherwise it queues the run for examine_symptom(), which takes the first of these steps that succeeds:
  * 1. Shrink the run if it could improve on the finds of its symptom. It could if it fails with milder faults, if it is
- *    likely while they are not, or if a find still has a long chain of faults and the run's chain is no longer.
+ *    likely while they are not, or if a find still has a long chain of faults and the run has far fewer.
  * 2. Give it to a pin of -known that accepts the faults that it needs.
  * 3. Give it to a find whose shrunk run has this symptom too, or whose remedy removes the failure, or that needs only a
  *    restart if the run also fails without lost operations.
  * 4. If enough runs of the symptom have been shrunk in vain, give it to one of that symptom's finds unshrunk. Do so too
  *    if time is up, unless the run cannot have their causes. This step never chooses a known or tolerated find.
- * 5. Shrink it. It then joins a find with the same cause, or becomes a new one.
+ * 5. Shrink it. It then joins a find with the same cause, or becomes a new one. The shrink ends early if the cause
+ *    that it names already has a find.
  */
 #include "search/triage/triage.h"
 
@@ -22,13 +23,14 @@
 #include "run/config/plan/message_log.h"
 #include "run/observed.h"
 #include "run/result.h"
+#include "run/result/cost.h"
 #include "search/clock/clock.h"
 #include "search/hunt/dates/dates.h"
 #include "search/hunt/recipe.h"
-#include "search/shrink/losses.h"
 #include "search/triage/disk_options.h"
 #include "search/triage/find_values.h"
 #include "search/triage/fit.h"
+#include "search/triage/joining.h"
 #include "search/triage/known.h"
 #include "search/triage/lasting.h"
 #include "search/triage/likely/likelihood.h"
@@ -43,15 +45,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* One failed run while it is examined. */
-struct exam {
-	struct triage *tr;
-	struct trial *t;
-	bool may_shrink;
-	bool seeks_simpler; /* the run is shrunk in the hope of replacing a find's long chain */
-	bool dir_in_use;    /* a find refers to the run's directory, so that must not be changed or removed */
-};
-
 /*
  * Returns the failure that defines a group. Any further run may move the groups and invalidate the pointer, but a copy
  * of the struct stays valid.
@@ -59,44 +52,6 @@ struct exam {
 static const struct failure *failure_of_group(const struct triage *tr, size_t group)
 {
 	return &tr->finds.groups.v[group].failure;
-}
-
-/* ---- runs ---- */
-
-/*
- * Repeats the run with lose= in place of the random choices of its power losses, and returns whether it still has the
- * symptom. With `on_ext4`, the run has no remedies, so any failure counts, because an earlier find may hide the
- * symptom.
- */
-static bool fails_with_same_losses(const struct exam *x, size_t group, bool on_ext4)
-{
-	struct run_result res;
-	bool fails;
-
-	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .disks = &x->t->res.disks, .on_ext4 = on_ext4},
-		     &res);
-	fails = outcome_of(&res) == OUTCOME_FAILED &&
-		(on_ext4 || failure_shown_by(failure_of_group(x->tr, group), &res));
-	run_result_clear(&res);
-	return fails;
-}
-
-/*
- * Repeats the run with the find's remedy, and returns whether it passes. If the find already has this symptom, it is
- * enough that the run fails in another way. `disks` is as in struct probe_request.
- */
-static bool remedy_helps(const struct exam *x, const struct find *find, size_t group, const struct buf *disks)
-{
-	struct run_result res;
-	bool helps;
-
-	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .disks = disks},
-		     &res);
-	helps = outcome_of(&res) == OUTCOME_PASSED ||
-		(find_has_group(find, group) && outcome_of(&res) == OUTCOME_FAILED &&
-		 !failure_shown_by(failure_of_group(x->tr, group), &res));
-	run_result_clear(&res);
-	return helps;
 }
 
 /* ---- the outcome ---- */
@@ -159,38 +114,6 @@ static bool is_in(const struct triage *tr, const struct trial *t, size_t group)
 	return failure_shown_by(failure_of_group(tr, group), &t->res);
 }
 
-static bool is_pending(const struct triage *tr, size_t group)
-{
-	for (size_t i = 0; i < tr->nqueued; i++)
-		if (is_in(tr, tr->queue[i], group))
-			return true;
-	return tr->examined && is_in(tr, tr->examined, group);
-}
-
-bool triage_defers(const struct triage *tr, const struct trial *t)
-{
-	if (!outcome_is_bad(&t->res) || t->res.matched_output || (!tr->examined && !tr->nqueued))
-		return false;
-	for (size_t g = 0; g < tr->finds.groups.n; g++)
-		if (is_in(tr, t, g) && is_pending(tr, g))
-			return groups_cover(&tr->finds.groups, &t->res);
-	return false;
-}
-
-/*
- * Returns whether triage is certain to shrink the run. That holds only for the hunt's first failure, because it can
- * join no find.
- */
-bool triage_would_shrink(const struct triage *tr, const struct trial *t)
-{
-	struct failures all = failures_of(&t->res);
-	const bool has_one_symptom = all.n == 1;
-
-	failures_clear(&all);
-	return has_one_symptom && !tr->finds.n && !tr->finds.groups.n && !t->control && !t->res.matched_output &&
-	       !tr->o->run.max_failures && triage_may_shrink(tr, t) && !triage_may_tolerate(tr, t);
-}
-
 bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 {
 	struct groups *groups = &tr->finds.groups;
@@ -207,18 +130,15 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		if (!is_in(tr, t, g))
 			continue;
 		match_pins(tr, t, g);
-		find = triage_hiding_find(tr, t, g) || triage_find_with_longer_chain(tr, t, g) ||
-				       triage_run_is_likelier(tr, t, g)
-			       ? NULL
-			       : triage_obvious_find(tr, t, g);
+		find = triage_find_without_runs(tr, t, g);
 		t->kept |= !find;
 		needs_dir |= !find || !find->record.dir;
-		has_new_find |= !finds_of_group(&tr->finds, g) && !triage_may_tolerate(tr, t);
+		has_new_find |= !finds_of_group(&tr->finds, g) && !queue_has_announced(tr, g) && !triage_may_tolerate(tr, t);
 	}
 	if (needs_dir)
 		t->dir = xstrdup(dir);
 	/* A new symptom is reported at once. Otherwise the verdict and the directory depend on what comes out. */
-	t->postponed = t->kept && (!has_new_find || t->is_unconfirmed);
+	t->postponed = t->kept && !has_new_find;
 	t->known = !has_new_find;
 	if (has_new_find)
 		folder_replay_command(&t->command, dir);
@@ -227,78 +147,11 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		if (is_in(tr, t, g))
 			attribute(tr, t, triage_obvious_find(tr, t, g), g);
 	if (t->kept)
-		ARRAY_APPEND(tr->queue, tr->nqueued, t);
+		queue_add(tr, t);
 	return groups->n > before;
 }
 
 /* ---- decisions that need further runs ---- */
-
-/*
- * Returns whether a run may join a find with another symptom just because the find's remedy makes it pass. A remedy
- * changes the timing and the random choices, so a run can pass by luck. That is likely if a switch is involved, so such
- * a run must be shrunk first.
- */
-static bool may_join_unshrunk(const struct exam *x, const struct find *find, size_t group)
-{
-	return x->may_shrink && !find->pin && find_proved_cause(find) &&
-	       !failure_names_its_cause(failure_of_group(x->tr, group)) &&
-	       !((find->ingredients | ingredients_of_run(x->t)) & INGREDIENT_SWITCH);
-}
-
-/*
- * Makes runs with the find's remedy, and returns whether they show that the failure has the find's cause. A sync
- * changes the choices of a random power loss, so the remedy is tried against the losses that the run had. If lose=
- * cannot describe those, a pass is weak evidence, and suffices only for a symptom that the find already has.
- */
-static bool has_cause_of(const struct exam *x, const struct find *find, size_t group)
-{
-	const bool same_symptom = find_has_group(find, group);
-
-	if (!remedy_helps(x, find, group, &x->t->res.disks))
-		return false;
-	if (!x->t->res.disks.len)
-		return true;
-	if (!fails_with_same_losses(x, group, false))
-		return same_symptom && remedy_helps(x, find, group, NULL);
-	if (same_symptom)
-		return true;
-	/*
-	 * One rule can remove several bugs. A failure on ext4 must not join a find that needs posix, which users skip.
-	 * A torn write can occur on ext4 too, and may do no harm there only because the files then have other contents.
-	 */
-	if (causes_need_posix(&find->record.causes) &&
-	    (losses_have_tear(&x->t->res.disks) || fails_with_same_losses(x, group, true)))
-		return false;
-	return triage_passes(
-		x->tr, (struct probe_request){.dir = x->t->dir, .remedy = find->avoidance.remedy, .all_lost = true});
-}
-
-/*
- * Returns a find whose remedy removes the failure, and adds the group to it, or returns NULL. It tries the finds with
- * the same symptom first. A few runs for each remedy are cheaper than shrinking.
- */
-static struct find *find_by_remedy(const struct exam *x, size_t group)
-{
-	const struct finds *f = &x->tr->finds;
-
-	for (int same_symptom = 1; x->t->dir && same_symptom >= 0; same_symptom--)
-		for (size_t i = 0; i < f->n; i++) {
-			struct find *find = f->v[i];
-
-			if (find_has_group(find, group) != same_symptom || !find->avoidance.remedy ||
-			    !triage_fits(x->t, find))
-				continue;
-			if (!same_symptom && !may_join_unshrunk(x, find, group))
-				continue;
-			if (!has_cause_of(x, find, group))
-				continue;
-			if (!same_symptom)
-				find_add_also(find, f->groups.v[group].failure.text);
-			find_add_group(find, group);
-			return find;
-		}
-	return NULL;
-}
 
 /*
  * Counts a check of the find's cause, and sets the earliest run for the next one. Checks of a frequent find become
@@ -381,19 +234,6 @@ static bool tolerate(const struct exam *x, struct find *find)
 	return !fails && !(x->tr->en->tally.signal && triage_is_reported(x->tr, find));
 }
 
-/*
- * Returns whether the failure disappears on ext4. That takes a run, so it is tested only if shrinking could use much of
- * the time that other finds need. Otherwise the result is false.
- */
-static bool seems_to_need_posix(const struct exam *x, size_t group)
-{
-	const struct triage *tr = x->tr;
-
-	return x->t->cfg.disk == DISK_POSIX && x->t->res.disks.len && tr->o->run.for_s && triage_search_goes_on(tr) &&
-	       (uint64_t)(triage_left_ms(tr) / 2 / MAX(tr->usual_ms, 1)) < tr->o->shrink_runs &&
-	       !fails_with_same_losses(x, group, true);
-}
-
 /* Returns whether a pin, a long stall or a date might excuse the failure. */
 static bool may_be_accepted(const struct exam *x, size_t group)
 {
@@ -401,15 +241,6 @@ static bool may_be_accepted(const struct exam *x, size_t group)
 
 	return (earlier && earlier->pin) || recipe_stall_ns(x->t->user) > x->tr->o->max_stall_ns ||
 	       recipe_has_date(x->t->user);
-}
-
-static struct explaining urgency(const struct exam *x, size_t group)
-{
-	const struct find *earlier = finds_of_group(&x->tr->finds, group);
-
-	return (struct explaining){.is_first = !earlier || find_is_accepted(earlier),
-				   .needs_posix = !earlier && seems_to_need_posix(x, group),
-				   .may_overrun = x->tr->decides || triage_may_tolerate(x->tr, x->t)};
 }
 
 /* If pins have the find's symptom but none has its kinds of anomaly, adds a note that says so. */
@@ -434,9 +265,9 @@ static void note_other_anomaly(const struct triage *tr, struct find *find)
 }
 
 /*
- * Shrinks the run for one symptom, and returns the earlier find that it joins, or else a new find. Returns NULL if the
- * failure could not be confirmed. `position` is the number of symptoms that are still to be examined. Each find needs a
- * directory, and the last one gets the run's own if that is free.
+ * Shrinks the run for one symptom, and returns the earlier find that it joins, or else a new find. `position` is the
+ * number of symptoms that are still to be examined. Each find needs a directory, and the last one gets the run's own if
+ * that is free.
  */
 static struct find *find_by_shrinking(struct exam *x, size_t group, size_t position)
 {
@@ -452,18 +283,21 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	find_add_group(fresh, group);
 	triage_note_setup(tr, fresh, x->t->res.setup);
 	fresh->stall_ns = recipe_stall_ns(x->t->user);
-	x->t->is_unconfirmed &= !tr->en->tally.signal; /* as in triage_shrink() */
+	x->joined = NULL;
 	if (x->may_shrink && x->t->dir && !tr->en->tally.signal && !triage_leaves_unshrunk(tr, fresh)) {
 		char *to =
 			position || x->dir_in_use ? xasprintf("%s.%zu", x->t->dir, position + 1) : xstrdup(x->t->dir);
 
 		tr->samples[group] += !x->seeks_simpler && !has_new_cause;
-		triage_shrink(tr, fresh, group, to, urgency(x, group));
+		/* A run that is shrunk although its symptom has a find is meant to differ from that. */
+		x->compared_finds = finds_of_group(&tr->finds, group) ? SIZE_MAX : tr->finds.n;
+		triage_shrink(x, fresh, to);
 		free(to);
 	}
-	if (x->t->is_unconfirmed) {
+	if (x->joined) {
+		tr->samples[group] += has_new_cause;
 		find_free(fresh);
-		return NULL;
+		return x->joined;
 	}
 	/* Decide whether the new find is tolerated, and add its hints and its rating. */
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
@@ -483,8 +317,7 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	tr->samples[group] += has_new_cause; /* such a shrink counts only if it was in vain */
 	if (avoidance_is_empty(&alike->avoidance))
 		alike->avoided_after = tr->started;
-	if (fresh->record.shrunk &&
-	    !((x->seeks_simpler || find_needs_more_values(alike, fresh)) && find_take_if_simpler(alike, fresh)) &&
+	if (fresh->record.shrunk && !(triage_would_replace(x, alike, fresh) && find_take_if_simpler(alike, fresh)) &&
 	    strcmp(fresh->record.dir, x->t->dir) != 0)
 		remove_tree_at(AT_FDCWD, fresh->record.dir);
 	find_absorb(alike, fresh);
@@ -501,7 +334,7 @@ static struct find *find_by_default(const struct exam *x, size_t group)
 	const struct finds *f = &x->tr->finds;
 	struct find *chosen = NULL;
 
-	if (x->may_shrink && triage_wants_sample(x->tr, x->t, group))
+	if (x->may_shrink && (triage_wants_sample(x->tr, x->t, group) || triage_was_overtaken(x->tr, x->t, group)))
 		return NULL;
 	for (size_t i = 0; i < f->n; i++) {
 		struct find *find = f->v[i];
@@ -539,14 +372,15 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 	struct find *find = x->may_shrink && x->t->dir ? triage_find_with_longer_chain(x->tr, x->t, group) : NULL;
 
 	/* Find out whether the failure might be accepted, because the runs that decide that have no deadline. */
-	x->tr->decides = true;
+	x->group = group;
+	x->decides = true;
 	if (triage_has_given_up(x->tr, x->t, &failure)) {
 		x->t->cfg.giving_up = GIVING_UP_CONFIRMED; /* a replay then needs no further runs */
 		x->t->known = false;
 		giving_up_apply(&x->t->res);
 		return;
 	}
-	x->tr->decides = may_be_accepted(x, group);
+	x->decides = may_be_accepted(x, group);
 	/* Step 1: shrink the run if it could improve on the existing finds. */
 	x->seeks_simpler = find != NULL;
 	if (find)
@@ -561,7 +395,7 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 		/* Step 3: it has the shrunk run, the remedy or the restart of a find. */
 		find = triage_join_same_run(x->tr, x->t, group);
 	if (!find)
-		find = find_by_remedy(x, group);
+		find = join_by_remedy(x, 0);
 	if (!find)
 		find = find_by_restart(x, group);
 	if (!find)
@@ -569,58 +403,26 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 		find = find_by_default(x, group);
 	if (!find)
 		find = find_by_shrinking(x, group, position);
-	if (!find)
-		return;
 	if (find->count && triage_checks_cause(x->tr, x->t, find))
 		count_cause_probe(x, find);
 	attribute(x->tr, x->t, find, group);
 	x->dir_in_use |= x->t->dir && find->record.dir && !strcmp(find->record.dir, x->t->dir);
 }
 
-static void examine(struct triage *tr, struct trial *t)
+void triage_examine(struct exam *x)
 {
-	const size_t groups = tr->finds.groups.n;
-	struct exam x = {.tr = tr,
-			 .t = t,
-			 .may_shrink = (!tr->search_ended || tr->passing.is_known) && triage_may_shrink(tr, t),
-			 .dir_in_use = t->res.matched_output || triage_first_shows_reported(tr, t)};
+	struct triage *tr = x->tr;
+	struct trial *t = x->t;
 
-	for (size_t g = 0; g < groups; g++)
-		tr->further_symptoms += is_in(tr, t, g);
-	for (size_t g = 0; g < groups; g++)
-		if (is_in(tr, t, g))
-			examine_symptom(&x, g, --tr->further_symptoms);
-	if (t->postponed && t->dir && !x.dir_in_use && (!tr->o->run.keep || t->is_unconfirmed)) {
+	x->may_shrink = (!tr->search_ended || tr->passing.is_known) && triage_may_shrink(tr, t);
+	x->dir_in_use = t->res.matched_output || triage_first_shows_reported(tr, t);
+	for (size_t i = 0; i < x->ngroups; i++)
+		examine_symptom(x, x->groups[i], x->ngroups - 1 - i);
+	if (t->postponed && t->dir && !x->dir_in_use && !tr->o->run.keep) {
 		remove_tree_at(AT_FDCWD, t->dir);
 		free(t->dir);
 		t->dir = NULL;
 	}
-}
-
-/* Removes and returns the first queued run that has a new symptom or is unconfirmed, or else the first in the queue. */
-static struct trial *dequeue(struct triage *tr)
-{
-	size_t at = 0;
-	struct trial *t;
-
-	for (size_t i = tr->nqueued; i--;)
-		if (!tr->queue[i]->postponed || tr->queue[i]->is_unconfirmed)
-			at = i;
-	t = tr->queue[at];
-	memmove(&tr->queue[at], &tr->queue[at + 1], (--tr->nqueued - at) * sizeof(struct trial *));
-	return t;
-}
-
-struct trial *triage_examine(struct triage *tr)
-{
-	struct trial *t = tr->nqueued ? dequeue(tr) : NULL;
-
-	tr->examined = t;
-	if (t)
-		examine(tr, t);
-	tr->examined = NULL;
-	tr->decides = false;
-	return t;
 }
 
 /* ---- the whole ---- */
@@ -659,8 +461,12 @@ void triage_take_profile(struct triage *tr, const struct run_result *res)
 			strvec_add(&tr->stock, seen.node[i].name);
 }
 
-void triage_count_avoided(struct triage *tr, const struct trial *t)
+void triage_count_run(struct triage *tr, const struct trial *t)
 {
+	if (t->res.cls == CLASS_PASS) {
+		tr->passed.runs++;
+		tr->passed.cost_us += run_cost_us(&t->res);
+	}
 	for (size_t i = 0; i < tr->finds.n; i++)
 		tr->finds.v[i]->avoided_runs += triage_has_avoided(t, tr->finds.v[i]);
 }
@@ -672,5 +478,6 @@ void triage_clear(struct triage *tr)
 	strvec_clear(&tr->stock);
 	json_decref(tr->passing.switches);
 	free(tr->samples);
-	free(tr->queue);
+	ENSURE(!tr->nexams);
+	free(tr->exams);
 }

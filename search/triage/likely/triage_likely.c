@@ -62,6 +62,7 @@ void triage_rate(struct triage *tr, struct find *find)
 
 bool triage_leaves_unshrunk(struct triage *tr, struct find *find)
 {
+	constexpr int64_t SHORT_SHRINK_RUNS = 16;
 	const struct likely_search *search = tr->o->likely;
 
 	if (search && search->report) /* the reported failure needs the time, and the search ends with it */
@@ -69,7 +70,7 @@ bool triage_leaves_unshrunk(struct triage *tr, struct find *find)
 	if (!search || !find->stall_ns || find->demands.stalls_reply || find->stall_ns > tr->o->max_stall_ns)
 		return false;
 	if (!search->margin_is_shrunk &&
-	    (!search->suspects_wait || budget_may_resume(triage_left_ms(tr), tr->usual_ms)))
+	    (!search->suspects_wait || triage_left_ms(tr) > tr->usual_ms * SHORT_SHRINK_RUNS))
 		return false;
 	triage_rate(tr, find);
 	return rating_of(tr, find).likelihood == LIKELIHOOD_POSSIBLE;

@@ -16,7 +16,7 @@ echo '{"faults_after_setup": true}' >setup.json
 
 # The runs of the last command that began from nothing.
 whole_runs() { grep '^simrun: snapshots: ' "$out_file" | tr -c '0-9\n' ' ' | awk '{ n += $2 - $1 + $7 } END { print n }'; }
-further_runs() { sed -n 's/^shrinking and remedies took \([0-9]*\) .*/\1/p' "$out_file"; }
+further_runs() { sed -n 's/^explaining took \([0-9]*\) .*/\1/p' "$out_file"; }
 find_dir() { sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1; }
 find_hash() { jq -r .determinism_hash "$(find_dir)/result.json"; }
 

@@ -95,6 +95,8 @@ static int run_crashing(const struct run_config *cfg, struct run_result *res, st
 
 static int run_waiting(const struct run_config *cfg, struct run_result *res, struct err *e)
 {
+	if (cfg->seed == 1000) /* of a side job */
+		return run_plain(cfg, res, e);
 	if (cfg->seed > 1) {
 		kill(getppid(), SIGTERM);
 		pause();
@@ -124,7 +126,7 @@ struct how {
 	unsigned jobs;
 	uint64_t max_failures;
 	bool check, until_fail, accepts_disturbance, aside;
-	bool explains; /* the first result, and defers those from seed 5 on meanwhile */
+	bool explains; /* the first result, in two side jobs */
 	bool narrows;  /* to one job, at the first result */
 	bool waits;    /* for each result */
 	bool profiled; /* the trials have a thread profile, and ask for confirmation */
@@ -134,7 +136,6 @@ struct how {
 };
 
 struct log {
-	unsigned deferred;
 	struct how how;
 	struct seeds seeds;
 	json_t *profile;
@@ -144,9 +145,10 @@ struct log {
 	struct run_result last;
 	int status;
 	bool warned_of_site;
-	bool explains, was_paused;
+	struct side_job *side[2];
+	unsigned turns, side_jobs_ended;
+	uint64_t explaining_runs;
 	struct engine *en;
-	unsigned begun_beside, results_beside; /* when on_explain() ended */
 };
 
 static enum source_answer on_next(void *ctx, uint64_t n, struct trial *t)
@@ -205,39 +207,42 @@ static void probe_ended(void *ctx, struct trial *t)
 	assert_int_equal(t->res.hash, 3000);
 }
 
-/* With several jobs it goes on until the search has filled its queue, and for some runs more. */
-static bool on_explain(void *ctx)
+/* Is a side job that makes three runs. */
+static void explain(void *ctx)
 {
 	static char name[] = "program", *argv[] = {name, NULL};
 	struct log *l = ctx;
+	const size_t number = side_job_current() == l->side[1];
 	struct run_options o;
 	struct engine en;
 
-	if (!l->results || l->begun_beside)
-		return false;
 	run_options_init(&o);
 	o.cfg.argv = argv;
 	o.jobs = 1;
-	l->explains = true;
 	assert_int_equal(engine_open(&en, &o, REPORT_NONE), 0);
-	for (unsigned n = 0, more = 0; more < 10 && n < 10000; n++, more += l->how.jobs == 1 || l->deferred >= 3)
-		assert_true(engine_run(&en, &(struct source){.count = 1, .next = next_probe, .result = probe_ended, .aside = true}));
+	for (unsigned n = 0; n < 3; n++) {
+		const bool has_run = engine_run(
+			&en, &(struct source){.count = 1, .next = next_probe, .result = probe_ended, .aside = true});
+
+		buf_addf(&l->text, "%c%s ", (int)('a' + number), has_run ? "" : "!");
+		en.tally.signal = 0;
+	}
 	engine_close(&en);
 	run_options_clear(&o);
-	l->explains = false;
-	l->was_paused = l->deferred >= 3;
-	l->begun_beside = l->begun;
-	l->results_beside = l->results;
-	return true;
+	l->side[number] = NULL;
+	l->side_jobs_ended++;
 }
 
-static bool on_defers(void *ctx, const struct trial *t)
+/* Begins both side jobs after the first result. They then wait for the third, or for the source's end, and alternate. */
+static struct side_job *on_side_job(void *ctx, bool is_last)
 {
 	struct log *l = ctx;
-	const bool defers = l->explains && t->cfg.seed >= 5;
 
-	l->deferred += defers;
-	return defers;
+	if (!l->results || l->side_jobs_ended == 2 || (l->turns == 2 && l->results < 3 && !is_last))
+		return NULL;
+	if (l->turns < 2)
+		l->side[l->turns] = side_job_new(explain, l);
+	return l->side[l->turns++ % 2];
 }
 
 static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct how how)
@@ -254,9 +259,7 @@ static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct 
 	source.until_fail = how.until_fail;
 	source.aside = how.aside;
 	source.usual_ms = how.cuts ? 1000 : 0;
-	source.explain = how.explains ? on_explain : NULL;
-	source.defers = on_defers;
-	source.deferred_max = 3;
+	source.side_job = how.explains ? on_side_job : NULL;
 	l->en = &en;
 	run_options_init(&o);
 	o.cfg.argv = argv;
@@ -272,6 +275,7 @@ static struct tally sweep(struct log *l, run_fn *run, const char *seeds, struct 
 	engine_run(&en, &source);
 	assert_string_equal(en.e.msg, "");
 	l->warned_of_site = en.warned_of_site;
+	l->explaining_runs = en.explaining.runs;
 	l->status = engine_close(&en);
 	l->en = NULL;
 	/* Every trial is released, and no process is left. */
@@ -306,14 +310,15 @@ static void test_explaining(void **state)
 {
 	struct log l;
 
-	assert_int_equal(sweep(&l, run_plain, "1-12", (struct how){.jobs = 2, .explains = true}).done, 12);
-	assert_int_equal(l.results_beside, 4);
-	assert_int_equal(l.begun_beside, 4 + 3);
-	assert_true(l.was_paused);
+	sweep(&l, run_plain, "1-4", (struct how){.explains = true});
+	assert_string_equal(l.text.data, "1:0 2:0 3:0 a b a b a b 4:0 ");
+	assert_int_equal(l.explaining_runs, 6);
 	log_clear(&l);
-	assert_int_equal(sweep(&l, run_plain, "1-12", (struct how){.jobs = 1, .explains = true}).done, 12);
-	assert_int_equal(l.begun_beside, 1);
-	assert_false(l.was_paused);
+	sweep(&l, run_plain, "1-2", (struct how){.explains = true});
+	assert_string_equal(l.text.data, "1:0 2:0 a b a b a b ");
+	log_clear(&l);
+	assert_int_equal(sweep(&l, run_plain, "1-12", (struct how){.jobs = 2, .explains = true}).done, 12);
+	assert_int_equal(l.side_jobs_ended, 2);
 	log_clear(&l);
 }
 
@@ -411,6 +416,16 @@ static void test_interrupted(void **state)
 	struct tally st = sweep(&l, run_waiting, "1-100", (struct how){0});
 
 	assert_true(st.signal == SIGTERM && st.done == 1 && l.dropped == 1 && tally_status(&st) == STATUS_PASS);
+	log_clear(&l);
+}
+
+/* A signal ends the wait of each side job, and each can then still make runs. */
+static void test_interrupted_side_jobs(void **state)
+{
+	struct log l;
+
+	assert_int_equal(sweep(&l, run_waiting, "1-100", (struct how){.explains = true}).signal, SIGTERM);
+	assert_string_equal(l.text.data, "1:0 a! b! a b a b ");
 	log_clear(&l);
 }
 
@@ -767,6 +782,7 @@ int main(void)
 		T(test_source_waits),
 		T(test_aside),
 		T(test_explaining),
+		T(test_interrupted_side_jobs),
 		T(test_fewer_jobs),
 		T(test_restarts),
 		T(test_second_sample),

@@ -1,4 +1,4 @@
-/* How finds share the time of a hunt, and the order in which they are listed. */
+/* How a hunt divides its cost between searching and explaining, and the order in which its finds are listed. */
 #include "base/mem.h"
 #include "search/triage/budget.h"
 #include "search/triage/finds.h"
@@ -9,49 +9,68 @@
 
 #include <cmocka.h>
 
-/* For a failure at 20 s of a minute, whose runs take a second. */
-static unsigned runs_allowed(struct explaining x)
+enum { MS = 1000, SECOND = 1000 * MS };
+
+/* Returns how many runs in a row the account pays for. */
+static unsigned runs_paid(struct balance b, struct claim c)
 {
-	x.for_ms = 60000;
-	x.began_ms = x.began_ms ? x.began_ms : 20000;
-	for (; budget_may_explain(&x); x.runs++)
-		x.spent_ms += 1000;
-	return (unsigned)x.runs;
+	unsigned runs = 0;
+
+	for (; budget_affords(b, c); runs++) {
+		b.explaining_us += c.run_us;
+		c.has_begun = c.has_turn = true;
+	}
+	return runs;
 }
 
-#define RUNS(...) runs_allowed((struct explaining){__VA_ARGS__})
-
-static void finds_share_the_time(void **state)
+static void a_new_failure_gets_an_advance(void **state)
 {
-	assert_int_equal(RUNS(.is_first = true, .holds_search = true), 40);
-	assert_int_equal(RUNS(.is_first = true, .waiting = 1), 20);
-	assert_int_equal(RUNS(.is_first = true, .needs_posix = true), 40);
-	assert_int_equal(RUNS(.is_first = true, .needs_posix = true, .holds_search = true), 20);
-	assert_int_equal(RUNS(.is_first = true, .needs_posix = true, .waiting = 1), 8);
-	assert_int_equal(RUNS(.is_first = true, .began_ms = 61000), 8);
-	assert_int_equal(RUNS(.began_ms = 61000), 0);
-	assert_true(budget_may_polish(&(struct explaining){.for_ms = 60000}));
-	assert_false(budget_may_polish(&(struct explaining){.for_ms = 60000, .waiting = 1}));
+	const struct balance cheap = {.usual_us = 20 * MS}, costly = {.search_us = 8 * SECOND, .usual_us = SECOND};
+
+	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_NEW, .run_us = 20 * MS}), 60);
+	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_SPARE, .run_us = 20 * MS}), 0);
+	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_NEW, .run_us = 500 * MS}), 0);
+	assert_int_equal(runs_paid(costly, (struct claim){.urgency = URGENCY_NEW, .run_us = SECOND}), 18);
+	assert_true(budget_affords(cheap, (struct claim){.urgency = URGENCY_DECIDES, .run_us = SECOND}));
 }
 
-static void time_does_not_matter_without_a_limit(void **state)
+/* An explanation that never ends leaves the search half of the cost, in turns of several runs. */
+static void the_search_keeps_its_share(void **state)
 {
-	const struct explaining x = {.spent_ms = INT32_MAX, .runs = 99, .waiting = 3};
+	struct balance b = {.usual_us = 2 * SECOND};
+	struct claim c = {.urgency = URGENCY_NEW, .run_us = 3 * SECOND};
+	unsigned turns = 0;
 
-	assert_true(budget_may_explain(&x) && budget_may_polish(&x));
+	while (b.search_us + b.explaining_us < 600 * SECOND) {
+		const bool had_turn = c.has_turn;
+
+		c.has_turn = budget_affords(b, c);
+		c.has_begun |= c.has_turn;
+		turns += c.has_turn && !had_turn;
+		*(c.has_turn ? &b.explaining_us : &b.search_us) += c.has_turn ? c.run_us : b.usual_us;
+	}
+	assert_in_range(b.search_us, 290 * SECOND, 315 * SECOND);
+	assert_in_range(turns, 5, 13);
 }
 
-#define WAITS(...) budget_postpones_explaining(&(struct explaining){.for_ms = 60000, __VA_ARGS__})
-
-static void a_costly_chain_waits_for_the_search(void **state)
+static void the_cheaper_explanation_goes_first(void **state)
 {
-	assert_true(WAITS(.holds_search = true, .chain_calls = 50000));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 5000));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .began_ms = 41000));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .may_overrun = true));
-	assert_true(WAITS(.holds_search = true, .chain_calls = 50000, .chain_ms = 500));
-	assert_false(WAITS(.holds_search = true, .chain_calls = 50000, .chain_ms = 1500));
-	assert_false(WAITS(.chain_calls = 50000));
+	const struct claim usual = {.urgency = URGENCY_NEW, .run_us = 20 * MS, .runs_left = 30};
+	const struct claim begun = {.urgency = URGENCY_NEW, .run_us = 30 * MS, .runs_left = 10};
+	const struct claim chain = {.urgency = URGENCY_NEW, .run_us = 90 * MS, .runs_left = 120};
+
+	assert_true(budget_goes_before(begun, usual) && budget_goes_before(usual, chain));
+	assert_true(budget_goes_before(chain, (struct claim){.urgency = URGENCY_SPARE, .run_us = MS, .runs_left = 1}));
+	assert_true(budget_overtakes(usual, chain));
+	assert_false(budget_overtakes(begun, usual));
+}
+
+static void polishing_needs_a_surplus_or_cheap_runs(void **state)
+{
+	assert_true(budget_may_polish((struct balance){}, 500 * MS, true));
+	assert_false(budget_may_polish((struct balance){}, 500 * MS, false));
+	assert_false(budget_may_polish((struct balance){.search_us = 9 * SECOND, .explaining_us = 3 * SECOND}, 3 * SECOND, true));
+	assert_true(budget_may_polish((struct balance){.search_us = 30 * SECOND, .explaining_us = 3 * SECOND}, 3 * SECOND, false));
 }
 
 static void the_overtime_is_a_quarter_or_a_minute(void **state)
@@ -104,9 +123,10 @@ static void explained_finds_come_first(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(finds_share_the_time),
-		cmocka_unit_test(time_does_not_matter_without_a_limit),
-		cmocka_unit_test(a_costly_chain_waits_for_the_search),
+		cmocka_unit_test(a_new_failure_gets_an_advance),
+		cmocka_unit_test(the_search_keeps_its_share),
+		cmocka_unit_test(the_cheaper_explanation_goes_first),
+		cmocka_unit_test(polishing_needs_a_surplus_or_cheap_runs),
 		cmocka_unit_test(the_overtime_is_a_quarter_or_a_minute),
 		cmocka_unit_test(explained_finds_come_first),
 	};

@@ -71,7 +71,7 @@ static const struct row after_a_pin[] = {
 /* ---- the program ---- */
 
 static const char *current; /* the failure that is examined */
-static bool out_of_time;    /* a shrink removes nothing */
+static unsigned shrinks;
 
 static bool is_needed(const struct fault_spec *f)
 {
@@ -108,11 +108,6 @@ static struct run_result run_with(const struct plan *given)
 	return res;
 }
 
-bool triage_postpones_chains(const struct triage *tr)
-{
-	return tr->started < tr->resuming_run;
-}
-
 int64_t triage_left_ms(const struct triage *tr)
 {
 	return INT64_MAX;
@@ -123,14 +118,9 @@ bool triage_search_goes_on(const struct triage *tr)
 	return true;
 }
 
-bool triage_is_beside_search(const struct triage *tr)
+struct balance triage_balance(const struct triage *tr)
 {
-	return tr->o->run.jobs != 1;
-}
-
-bool triage_has_time(const struct triage *tr)
-{
-	return true;
+	return (struct balance){.search_us = tr->en->searching.cost_us, .usual_us = 10000};
 }
 
 bool triage_affords_a_run(const struct triage *tr)
@@ -150,17 +140,14 @@ bool triage_passes(struct triage *tr, struct probe_request request)
 	return false;
 }
 
-bool triage_shrink(struct triage *tr, struct find *find, size_t group, const char *to, struct explaining x)
+void triage_shrink(struct exam *x, struct find *find, const char *to)
 {
-	find->record.cut_short = out_of_time;
-	if (out_of_time)
-		return true;
+	shrinks++;
 	for (size_t i = find->record.plan.n; i--;)
 		if (!is_needed(&find->record.plan.v[i].spec))
 			plan_remove(&find->record.plan, i);
 	find->record.shrunk = true;
 	find_explain(find);
-	return true;
 }
 
 void triage_note_setup(const struct triage *tr, struct find *find, enum setup_state setup)
@@ -204,18 +191,37 @@ static void add_pin(struct triage *tr, const char *failure)
 
 static json_t *run_options; /* of the next runs' recipes; or NULL */
 
+/* Gives a failed run to triage. Its recipe must outlive it. */
+static void queue_run(struct triage *tr, struct trial *t, struct recipe *recipe, const char *failure, uint64_t calls)
+{
+	*t = (struct trial){.plan = plan_of(failure), .user = recipe, .index = tr->started};
+	current = failure;
+	t->run = ++tr->started;
+	t->res = run_with(&t->plan);
+	t->res.calls = calls;
+	triage_add(tr, t, "/nonexistent/run");
+}
+
+/* Examines a run of the queue at once, without a side job. */
+static void examine(struct exam *x)
+{
+	x->tr->current = x;
+	triage_examine(x);
+	if (x->job)
+		side_job_free(x->job);
+	queue_remove(x);
+}
+
 /* Returns whether the run is known. */
 static bool add_run(struct triage *tr, const char *failure)
 {
 	struct recipe recipe = {.options = run_options};
-	struct trial t = {.plan = plan_of(failure), .user = &recipe, .index = tr->started};
+	struct trial t;
 	bool known;
 
-	current = failure;
-	t.run = ++tr->started;
-	t.res = run_with(&t.plan);
-	triage_add(tr, &t, "/nonexistent/run");
-	triage_examine(tr);
+	queue_run(tr, &t, &recipe, failure, 0);
+	if (tr->nexams)
+		examine(tr->exams[0]);
 	known = t.known;
 	trial_clear(&t);
 	return known;
@@ -256,49 +262,91 @@ static void pins_do_so_without_shrinking(void **state)
 	check_rows(after_a_pin, ARRAY_LEN(after_a_pin), true, 0);
 }
 
-static void a_find_that_was_cut_short_is_resumed_once(void **state)
+/* Returns the number of the run whose turn it is, or 0 if the search goes on. */
+static uint64_t chosen_run(struct triage *tr, bool is_last)
 {
-	const struct hunt_options o = {.shrink_runs = 30, .max_stall_ns = INT64_MAX, .run.keep = true};
-
-	for (int again = 0; again < 2; again++) {
-		struct triage tr = {.o = &o, .en = &(struct engine){0}};
-		struct trial earlier = {.run = 5, .user = &(struct recipe){.avoids = true}};
-
-		out_of_time = true;
-		add_run(&tr, CRASH "id=bug,call=write,path=a;disk-error:call=write");
-		tr.started = earlier.run;
-		out_of_time = again;
-		assert_true(triage_resume(&tr));
-		assert_false(triage_resume(&tr));
-		assert_int_equal(tr.finds.v[0]->record.plan.n, again ? 2 : 1);
-		assert_int_equal(avoidance_is_empty(&tr.avoidance), again);
-		triage_count_avoided(&tr, &earlier); /* it began before the cause was known */
-		assert_int_equal(tr.finds.v[0]->avoided_runs, 0);
-		triage_clear(&tr);
-	}
-	out_of_time = false;
+	return queue_choose(tr, is_last) ? tr->current->t->run : 0;
 }
 
-#define LINK ";crash:node=db,call=write,since=1s"
-
-static void a_postponed_find_is_resumed_even_if_it_needs_posix(void **state)
+static void a_costly_failure_waits_for_a_cheap_one(void **state)
 {
 	const struct hunt_options o = {.shrink_runs = 30, .max_stall_ns = INT64_MAX, .run = {.keep = true, .jobs = 1}};
-	struct triage tr = {.o = &o, .en = &(struct engine){0}, .resuming_run = 9};
-	struct find *find;
+	struct triage tr = {.o = &o, .en = &(struct engine){0}};
+	struct recipe recipe = {};
+	struct trial costly, repeated, cheap;
 
-	out_of_time = true;
-	add_run(&tr, "lost" LINK LINK LINK LINK LINK);
-	find = tr.finds.v[0];
-	find->record.causes = (struct causes){.v = &(struct cause){.kind = "", .needs_posix = true}, .n = 1};
-	find->is_postponed = true;
-	assert_false(triage_resume(&tr));
-	tr.started = tr.resuming_run;
-	assert_true(triage_resume(&tr));
-	assert_false(triage_resume(&tr));
-	find->record.causes = (struct causes){0};
+	queue_run(&tr, &costly, &recipe, CRASH "id=bug,at=1s", 50000);
+	queue_run(&tr, &repeated, &recipe, CRASH "id=bug,at=2s", 40000);
+	assert_true(!costly.postponed && repeated.postponed);
+	assert_int_equal(chosen_run(&tr, false), 0);
+	queue_run(&tr, &cheap, &recipe, "stale;crash:id=bug,node=db,at=1s", 100);
+	assert_int_equal(chosen_run(&tr, false), cheap.run);
+	examine(tr.current);
+	assert_int_equal(chosen_run(&tr, false), 0);
+	assert_int_equal(chosen_run(&tr, true), costly.run); /* the search has ended */
+	shrinks = 0;
+	examine(tr.current);
+	assert_int_equal(chosen_run(&tr, false), repeated.run); /* it needs no run */
+	examine(tr.current);
+	assert_true(shrinks == 1 && tr.finds.n == 2 && tr.finds.v[1]->count == 2);
+	trial_clear(&costly);
+	trial_clear(&repeated);
+	trial_clear(&cheap);
 	triage_clear(&tr);
-	out_of_time = false;
+}
+
+static void the_cheaper_of_two_bugs_does_not_absorb_the_other(void **state)
+{
+	const struct hunt_options o = {.shrink_runs = 30, .max_stall_ns = INT64_MAX, .run = {.keep = true, .jobs = 1}};
+	struct triage tr = {.o = &o, .en = &(struct engine){0}};
+	struct recipe recipe = {};
+	struct trial costly, cheap;
+
+	/* The first run also has the fault of the second, so it would fit that find. */
+	queue_run(&tr, &costly, &recipe, ERROR "path=log;crash:node=db,at=1s", 50000);
+	queue_run(&tr, &cheap, &recipe, CRASH "id=bug,at=1s", 100);
+	assert_int_equal(chosen_run(&tr, false), cheap.run);
+	examine(tr.current);
+	assert_int_equal(chosen_run(&tr, true), costly.run);
+	examine(tr.current);
+	assert_int_equal(tr.finds.n, 2);
+	trial_clear(&costly);
+	trial_clear(&cheap);
+	triage_clear(&tr);
+}
+
+static void a_full_queue_holds_the_search(void **state)
+{
+	const struct hunt_options o = {.shrink_runs = 30, .max_stall_ns = INT64_MAX, .run = {.keep = true, .jobs = 2}};
+	struct triage tr = {.o = &o, .en = &(struct engine){0}};
+	struct recipe recipe = {};
+	struct trial t[11];
+
+	for (size_t i = 0; i < ARRAY_LEN(t); i++) {
+		assert_false(queue_holds_search(&tr));
+		queue_run(&tr, &t[i], &recipe, CRASH "id=bug,at=1s", 50000);
+		assert_int_equal(chosen_run(&tr, false), i < 9 ? 0 : 1);
+	}
+	assert_true(queue_holds_search(&tr));
+	while (chosen_run(&tr, false))
+		examine(tr.current);
+	assert_true(tr.finds.n == 1 && tr.finds.v[0]->count == ARRAY_LEN(t));
+	for (size_t i = 0; i < ARRAY_LEN(t); i++)
+		trial_clear(&t[i]);
+	triage_clear(&tr);
+}
+
+static void a_remedy_that_was_not_tried_steers_no_run(void **state)
+{
+	for (int was_tried = 0; was_tried < 2; was_tried++) {
+		struct find *find = xnew(struct find);
+
+		causes_add(&find->record.causes, "missing-sync")->remedy = json_pack("{s:[s]}", "durable", "write:log");
+		find->has_untried_remedy = !was_tried;
+		find_explain(find);
+		assert_int_equal(find->avoidance.remedy != NULL, was_tried);
+		find_free(find);
+	}
 }
 
 static void a_find_counts_the_runs_that_cannot_have_its_cause(void **state)
@@ -338,8 +386,10 @@ int main(void)
 		cmocka_unit_test(a_long_stall_excuses_no_undone_read),
 		cmocka_unit_test(pins_accept_only_their_bug),
 		cmocka_unit_test(pins_do_so_without_shrinking),
-		cmocka_unit_test(a_find_that_was_cut_short_is_resumed_once),
-		cmocka_unit_test(a_postponed_find_is_resumed_even_if_it_needs_posix),
+		cmocka_unit_test(a_costly_failure_waits_for_a_cheap_one),
+		cmocka_unit_test(the_cheaper_of_two_bugs_does_not_absorb_the_other),
+		cmocka_unit_test(a_full_queue_holds_the_search),
+		cmocka_unit_test(a_remedy_that_was_not_tried_steers_no_run),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
