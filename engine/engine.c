@@ -39,7 +39,7 @@ struct round {
 	uint64_t drop_from; /* trials from this index on are of no interest any more */
 	int64_t earlier_ms; /* the time that earlier sources have taken */
 	int64_t started_ms, shown_ms;
-	struct job *ready; /* waits for a lane; or NULL */
+	struct job *ready;   /* waits for a lane; or NULL */
 	struct job *costly;  /* see source.set_aside(); or NULL */
 	int64_t costly_debt; /* syscalls that other runs must make before it is resumed */
 

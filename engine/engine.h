@@ -39,9 +39,10 @@ struct source {
 	/* Shows the progress with status_line_show(). May be NULL. */
 	void (*progress)(void *ctx);
 	/*
-	 * Returns the side job that is to get the next free lane, or NULL to leave the lanes to this source's trials. One
-	 * side job has runs at a time. With `is_last`, no further trial starts, and the function must return a job as long
-	 * as it has one. That also holds after a signal or an error, so that every failure is reported. May be NULL.
+	 * Returns the side job that is to get the next free lane, or NULL to leave the lanes to this source's trials.
+	 * One side job has runs at a time. With `is_last`, no further trial starts, and the function must return a job
+	 * as long as it has one. That also holds after a signal or an error, so that every failure is reported. May be
+	 * NULL.
 	 */
 	struct side_job *(*side_job)(void *ctx, bool is_last);
 	/* Returns whether a pin of -known has the symptom of this failure. May be NULL. */
@@ -114,8 +115,8 @@ void engine_keep_journal(struct engine *en, struct journal *journal);
  */
 bool engine_run(struct engine *en, const struct source *source);
 /*
- * Finishes a trial that source.result() has held back by setting trial.kept; call it from a side job. Counts and reports
- * the trial if that was postponed, and releases it. Its run directory was written when its run ended.
+ * Finishes a trial that source.result() has held back by setting trial.kept; call it from a side job. Counts and
+ * reports the trial if that was postponed, and releases it. Its run directory was written when its run ended.
  */
 void engine_settle(struct engine *en, struct trial *t);
 /* Moves the engine's error to *e, for a caller that reports it in its own way. Returns whether there was one. */

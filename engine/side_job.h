@@ -3,8 +3,8 @@
  * code on a stack of its own. When it calls engine_run(), it is suspended until the engine's one loop has made those
  * runs. So a side job can wait for its turn before any run, and every supervisor starts from the engine's own stack.
  *
- * Other side jobs and the source's own functions run while one waits, so it must not keep pointers into arrays that they
- * may move.
+ * Other side jobs and the source's own functions run while one waits, so it must not keep pointers into arrays that
+ * they may move.
  */
 #ifndef ENGINE_SIDE_JOB_H
 #define ENGINE_SIDE_JOB_H

@@ -125,8 +125,8 @@ struct document_fault {
 struct document_page {
 	char *title, *command_line;
 	uint64_t search_us, explaining_us; /* how a hunt has divided the cost of its runs; otherwise 0 */
-	int64_t written_s;     /* since the epoch */
-	int64_t next_draft_ms; /* from then; 0: the page is final */
+	int64_t written_s;                 /* since the epoch */
+	int64_t next_draft_ms;             /* from then; 0: the page is final */
 	struct document_property *properties;
 	struct document_fault *faults;
 	size_t nproperties, nfaults, nunnoticed;

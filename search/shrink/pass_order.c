@@ -412,8 +412,6 @@ static bool try_without_faults(struct shrinker *s)
 
 void pass_order(struct shrinker *s)
 {
-	if (order_is_only_polish(s) && shrinker_out_of_time(s))
-		return;
 	examine_order(s);
 	if (!may_be_mere_race(s) || !try_without_faults(s))
 		return;

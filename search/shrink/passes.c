@@ -187,6 +187,19 @@ static void pass_known_sync(struct shrinker *s)
 	s->fewest_losses = s->inexact_losses = false; /* the reduced plan will have other losses */
 }
 
+/* Examines the order of threads if the run needs no fault, so that only this can name its cause. */
+static void pass_order_as_cause(struct shrinker *s)
+{
+	if (!shrinker_needs_fault(s))
+		pass_order(s);
+}
+
+static void pass_order_beside_faults(struct shrinker *s)
+{
+	if (shrinker_needs_fault(s))
+		pass_order(s);
+}
+
 struct shrink_pass {
 	void (*run)(struct shrinker *s);
 	enum shrink_stage stage;
@@ -196,8 +209,8 @@ struct shrink_pass {
 
 /*
  * The passes in their order. Those that help most come first, for the sake of small budgets. A repeated pass costs
- * nothing if nothing has changed, because no candidate runs twice. Polishing precedes the causes, because those quote the
- * times and the operations of the final run.
+ * nothing if nothing has changed, because no candidate runs twice. Polishing precedes the causes, because those quote
+ * the times and the operations of the final run.
  */
 static const struct shrink_pass passes[] = {
 	{pass_late_faults, STAGE_NAME, 1, false},
@@ -237,7 +250,8 @@ static const struct shrink_pass passes[] = {
 	{pass_throttle, STAGE_PROVE, 1, false},
 	{pass_disk, STAGE_PROVE, 1, false},
 	{pass_machine, STAGE_PROVE, 0, false},
-	{pass_order, STAGE_NAME, 12, false},
+	{pass_order_as_cause, STAGE_NAME, 12, false},
+	{pass_order_beside_faults, STAGE_REDUCE, 0, false},
 	{pass_lost_operations, STAGE_NAME, 14, false},
 	{pass_before_sync, STAGE_NAME, 3, false},
 	{pass_disk_without_losses, STAGE_PROVE, 1, false},

@@ -24,8 +24,8 @@ struct shrink_guide {
 	/* Is called between passes, and may make runs. It returns true as for CAUSE_HAS_FIND. */
 	bool (*has_joined)(void *ctx);
 	/*
-	 * Compares the best run so far with the earlier finds, and takes over what *named holds. Without `is_final`, the
-	 * run may still get other faults and further causes.
+	 * Compares the best run so far with the earlier finds, and takes over what *named holds. Without `is_final`,
+	 * the run may still get other faults and further causes.
 	 */
 	enum cause_news (*compare)(void *ctx, struct find_record *named, bool is_final);
 };
@@ -52,8 +52,8 @@ struct shrink_request {
 	const struct trial *origin;
 	uint64_t keep_inputs; /* as in struct run_options */
 	/*
-	 * The most runs for making the run smaller, or 0 for no limit. Two always count: the recorded run, and the smallest
-	 * once more for `to`. Each pass that names or proves a cause may make as many again.
+	 * The most runs for making the run smaller, or 0 for no limit. Two always count: the recorded run, and the
+	 * smallest once more for `to`. Each pass that names or proves a cause may make as many again.
 	 */
 	uint64_t max_runs;
 	int64_t max_ms;                   /* after this wall-clock time, only the cause is still named; 0: no limit */

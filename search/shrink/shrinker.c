@@ -105,8 +105,8 @@ bool shrinker_spent(const struct shrinker *s)
 {
 	if (shrinker_is_stopped(s) || s->has_joined || s->e.msg[0])
 		return true;
-	return !s->ignores_budget &&
-	       ((s->max_runs && s->charged >= s->pass_limit) || (s->charged >= s->late_limit && shrinker_out_of_time(s)));
+	return !s->ignores_budget && ((s->max_runs && s->charged >= s->pass_limit) ||
+				      (s->charged >= s->late_limit && shrinker_out_of_time(s)));
 }
 
 /* ---- attempts ---- */
@@ -598,7 +598,8 @@ bool shrinker_undo_early_ends(struct shrinker *s)
 	s->draws = DRAWS_IRRELEVANT;
 	s->setup = SETUP_OPEN;
 	s->needs_posix = s->needs_throttle = s->needs_age = s->fewest_faults = s->fewest_losses = false;
-	s->inexact_losses = s->shortest_stall = s->tear_needs_no_sync = s->has_untried_remedy = s->met_limit = s->was_late = false;
+	s->inexact_losses = s->shortest_stall = s->tear_needs_no_sync = s->has_untried_remedy = s->met_limit =
+		s->was_late = false;
 	s->accepted = s->charged = s->reducing = s->cut = s->timeouts = s->machine = 0;
 	strvec_clear(&s->needed_variables);
 	causes_clear(&s->causes);

@@ -24,8 +24,8 @@
 enum { FEW_FAULTS = 3 }; /* a reader can follow this many faults, so merging them only polishes */
 
 /*
- * The stages of a shrink. The passes that reduce or polish share max_runs. Each of the others has as many runs for itself,
- * so a long plan cannot use up the runs that name its cause.
+ * The stages of a shrink. The passes that reduce or polish share max_runs. Each of the others has as many runs for
+ * itself, so a long plan cannot use up the runs that name its cause.
  */
 enum shrink_stage {
 	STAGE_REDUCE, /* removes and simplifies faults */

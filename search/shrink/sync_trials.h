@@ -23,8 +23,8 @@ struct neighbour_results {
 	unsigned wanted; /* the number that was to be tried */
 	unsigned passed, failed_otherwise;
 	bool passed_before; /* none was tried, because those of an earlier find have passed with this remedy */
-	bool fails_alike; /* one has shown the failure, which ends the trial */
-	bool was_late;    /* in that run, try_lock() had delayed a thread before the locked lines */
+	bool fails_alike;   /* one has shown the failure, which ends the trial */
+	bool was_late;      /* in that run, try_lock() had delayed a thread before the locked lines */
 };
 
 /*

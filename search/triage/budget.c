@@ -49,8 +49,8 @@ bool budget_has_surplus(struct balance b)
 }
 
 /*
- * Polishing delays a find and does not change its cause. So it needs a large surplus, unless the whole explanation takes
- * so little that nobody waits for it.
+ * Polishing delays a find and does not change its cause. So it needs a large surplus, unless the whole explanation
+ * takes so little that nobody waits for it.
  */
 bool budget_may_polish(struct balance b, uint64_t spent_us, bool search_goes_on)
 {

@@ -1,6 +1,6 @@
 /*
- * How a hunt divides its cost between searching and explaining. There is one account, in which explaining gets as much as
- * the search. These functions know neither the time nor the hunt's limits, so a hunt with one job and -runs repeats.
+ * How a hunt divides its cost between searching and explaining. There is one account, in which explaining gets as much
+ * as the search. These functions know neither the time nor the hunt's limits, so a hunt with one job and -runs repeats.
  */
 #ifndef SEARCH_TRIAGE_BUDGET_H
 #define SEARCH_TRIAGE_BUDGET_H
@@ -32,18 +32,19 @@ struct claim {
 
 /* Returns whether `a` gets its next run before `b`. Of two that are equally urgent, the one nearer its end does. */
 bool budget_goes_before(struct claim a, struct claim b);
-/* Returns whether `later` is so much cheaper than an earlier failure with its symptom that it need not wait for that. */
+/* Returns whether `later` is so much cheaper than an earlier failure with its symptom that it need not wait for that.
+ */
 bool budget_overtakes(struct claim later, struct claim earlier);
 /*
- * Returns whether the account pays for the claim's next run. Otherwise the search goes on. An explanation begins or resumes
- * only if it can make several runs in a row.
+ * Returns whether the account pays for the claim's next run. Otherwise the search goes on. An explanation begins or
+ * resumes only if it can make several runs in a row.
  */
 bool budget_affords(struct balance b, struct claim c);
 /* Returns whether explaining has cost less than the search. Runs that only assign failures more exactly need that. */
 bool budget_has_surplus(struct balance b);
 /*
- * Returns whether an explanation that has cost `spent_us` so far may make a run that only polishes, or that tries a remedy
- * on more neighbours than verifying needs.
+ * Returns whether an explanation that has cost `spent_us` so far may make a run that only polishes, or that tries a
+ * remedy on more neighbours than verifying needs.
  */
 bool budget_may_polish(struct balance b, uint64_t spent_us, bool search_goes_on);
 /* Returns the time after its start at which a hunt with this -for stops explaining failures. */

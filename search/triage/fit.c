@@ -46,7 +46,8 @@ bool triage_checks_cause(const struct triage *tr, struct trial *t, const struct 
 					!(find->ingredients & INGREDIENT_LOST_OPERATION) && !find->avoidance.remedy;
 
 	return find->record.shrunk && !find_is_accepted(find) && t->res.disks.len && t->run >= find->next_probed_run &&
-	       (find_has_proved_sync(find) || needs_only_restart) && triage_may_shrink(tr, t) && triage_affords_a_run(tr);
+	       (find_has_proved_sync(find) || needs_only_restart) && triage_may_shrink(tr, t) &&
+	       triage_affords_a_run(tr);
 }
 
 bool triage_may_tolerate(const struct triage *tr, const struct trial *t)
@@ -143,8 +144,9 @@ struct find *triage_find_with_longer_chain(const struct triage *tr, struct trial
 
 bool triage_would_replace(const struct exam *x, const struct find *find, const struct find *own)
 {
-	return find_needs_more_values(find, own) || (x->seeks_simpler && plan_count_faults(&own->record.plan, INT64_MAX) <
-									 plan_count_faults(&find->record.plan, INT64_MAX));
+	return find_needs_more_values(find, own) ||
+	       (x->seeks_simpler &&
+		plan_count_faults(&own->record.plan, INT64_MAX) < plan_count_faults(&find->record.plan, INT64_MAX));
 }
 
 bool triage_was_overtaken(const struct triage *tr, const struct trial *t, size_t group)

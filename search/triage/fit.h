@@ -40,11 +40,12 @@ struct find *triage_harsher_find(const struct finds *f, size_t group, enum harm 
 struct find *triage_hiding_find(const struct triage *tr, struct trial *t, size_t group);
 /*
  * Returns a find with the symptom `group` whose plan is still a long one that a generator chose, if this run can have
- * its cause and had clearly fewer faults until it failed. Otherwise returns NULL. Such a plan seldom shrinks further, but a
- * hunt often reaches the same bug again with fewer faults.
+ * its cause and had clearly fewer faults until it failed. Otherwise returns NULL. Such a plan seldom shrinks further,
+ * but a hunt often reaches the same bug again with fewer faults.
  */
 struct find *triage_find_with_longer_chain(const struct triage *tr, struct trial *t, size_t group);
-/* Returns whether the shrunk run `own`, which has the cause of `find`, is to become that find's run if it is simpler. */
+/* Returns whether the shrunk run `own`, which has the cause of `find`, is to become that find's run if it is simpler.
+ */
 bool triage_would_replace(const struct exam *x, const struct find *find, const struct find *own);
 /*
  * Returns whether the run was the first with its symptom, but a later and cheaper one has been explained before it. The

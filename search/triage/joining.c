@@ -27,8 +27,7 @@ static bool fails_with_same_losses(const struct exam *x, bool on_ext4)
 
 	triage_probe(x->tr, (struct probe_request){.dir = x->t->dir, .disks = &x->t->res.disks, .on_ext4 = on_ext4},
 		     &res);
-	fails = outcome_of(&res) == OUTCOME_FAILED &&
-		(on_ext4 || failure_shown_by(symptom(x), &res));
+	fails = outcome_of(&res) == OUTCOME_FAILED && (on_ext4 || failure_shown_by(symptom(x), &res));
 	run_result_clear(&res);
 	return fails;
 }
@@ -58,8 +57,7 @@ static bool remedy_helps(const struct exam *x, const struct find *find, const st
  */
 static bool may_join_unshrunk(const struct exam *x, const struct find *find)
 {
-	return x->may_shrink && !find->pin && find_proved_cause(find) &&
-	       !failure_names_its_cause(symptom(x)) &&
+	return x->may_shrink && !find->pin && find_proved_cause(find) && !failure_names_its_cause(symptom(x)) &&
 	       !((find->ingredients | ingredients_of_run(x->t)) & INGREDIENT_SWITCH);
 }
 
@@ -149,7 +147,8 @@ enum cause_news join_by_cause(void *ctx, struct find_record *named, bool is_fina
 	find_add_group(own, x->group);
 	find_explain(own);
 	alike = x->decides || x->tr->o->likely ? nullptr : finds_alike(&x->tr->finds, own, &x->t->cfg);
-	if (alike && !find_is_accepted(alike) && (is_final || signature_shares_cause(signature(alike), signature(own)))) {
+	if (alike && !find_is_accepted(alike) &&
+	    (is_final || signature_shares_cause(signature(alike), signature(own)))) {
 		if (!triage_would_replace(x, alike, own)) {
 			if (avoidance_is_empty(&alike->avoidance))
 				alike->avoided_after = x->tr->started;

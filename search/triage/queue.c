@@ -59,8 +59,8 @@ static struct claim claim_of(const struct exam *x)
 }
 
 /*
- * Returns whether the run at `index` must leave its turn to an earlier one with one of its symptoms. That one's find will
- * probably explain it too.
+ * Returns whether the run at `index` must leave its turn to an earlier one with one of its symptoms. That one's find
+ * will probably explain it too.
  */
 static bool waits_for_earlier(const struct triage *tr, size_t index)
 {
@@ -122,8 +122,8 @@ size_t queue_count_waiting(const struct triage *tr)
 /* ---- turns ---- */
 
 /*
- * Returns whether so many runs wait that searching on is of little use. With -known, fewer may wait, because each run that
- * a pin may accept needs further runs, also after the deadline.
+ * Returns whether so many runs wait that searching on is of little use. With -known, fewer may wait, because each run
+ * that a pin may accept needs further runs, also after the deadline.
  */
 static bool is_full(const struct triage *tr)
 {
@@ -162,7 +162,8 @@ struct side_job *queue_choose(struct triage *tr, bool is_last)
 		tr->exams[i]->urgency = urgency_of(tr->exams[i]);
 	tr->finds_changed = false;
 	for (size_t i = 0; i < tr->nexams; i++)
-		if (!waits_for_earlier(tr, i) && (!first || budget_goes_before(claim_of(tr->exams[i]), claim_of(first))))
+		if (!waits_for_earlier(tr, i) &&
+		    (!first || budget_goes_before(claim_of(tr->exams[i]), claim_of(first))))
 			first = tr->exams[i];
 	ENSURE(first || !tr->nexams);
 	if (first && !is_last && !ignores_account(tr) && !budget_affords(triage_balance(tr), claim_of(first)))
@@ -174,8 +175,8 @@ struct side_job *queue_choose(struct triage *tr, bool is_last)
 }
 
 /*
- * Under -runs or -max-failures, the search does not go on beside an examination. It would spend those limits on a failure
- * that later runs avoid once its cause is known.
+ * Under -runs or -max-failures, the search does not go on beside an examination. It would spend those limits on a
+ * failure that later runs avoid once its cause is known.
  */
 bool queue_holds_search(const struct triage *tr)
 {

@@ -35,7 +35,8 @@ void queue_remove(struct exam *x);
 bool queue_has_announced(const struct triage *tr, size_t group);
 /* Returns the number of runs whose examination has not begun. */
 size_t queue_count_waiting(const struct triage *tr);
-/* Implements source.side_job(): returns the job of the run that is to be examined now, or NULL if the search goes on. */
+/* Implements source.side_job(): returns the job of the run that is to be examined now, or NULL if the search goes on.
+ */
 struct side_job *queue_choose(struct triage *tr, bool is_last);
 /* Returns whether the search must leave the free lanes unused, until queue_choose() has been asked again. */
 bool queue_holds_search(const struct triage *tr);

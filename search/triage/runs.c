@@ -61,7 +61,8 @@ static int64_t count_new_failures(const struct triage *tr)
  */
 static bool is_late(void *ctx)
 {
-	constexpr uint64_t DROPPING_RUNS = 8; /* these usually suffice to drop the faults that a failure does not need */
+	constexpr uint64_t DROPPING_RUNS =
+		8; /* these usually suffice to drop the faults that a failure does not need */
 	constexpr int64_t NAMING_RUNS = 20;
 	constexpr int64_t OVERRUN_MS = 5000;
 	const struct exam *x = ctx;

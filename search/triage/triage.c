@@ -133,7 +133,8 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		find = triage_find_without_runs(tr, t, g);
 		t->kept |= !find;
 		needs_dir |= !find || !find->record.dir;
-		has_new_find |= !finds_of_group(&tr->finds, g) && !queue_has_announced(tr, g) && !triage_may_tolerate(tr, t);
+		has_new_find |=
+			!finds_of_group(&tr->finds, g) && !queue_has_announced(tr, g) && !triage_may_tolerate(tr, t);
 	}
 	if (needs_dir)
 		t->dir = xstrdup(dir);

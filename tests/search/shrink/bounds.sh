@@ -3,6 +3,8 @@
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
+# shellcheck source=tests/lib/ordered_hunt.bash
+. "$top/tests/lib/ordered_hunt.bash"
 
 cat >watched <<END # [VARIABLE=VALUE] ARGUMENT...
 #!/bin/sh
@@ -47,7 +49,7 @@ for i in 1 2 3 4 5 6; do sleep 10; done
 END
 crashes db
 exits 1 'a history is wrong early' simrun -q -seed 2 "${faults[@]}" sh history.sh
-answers 1 'its shrink' '(cause|fault):  db ' ./watched shrink -runs 10 seed-2
+answers 1 'its shrink' '(cause|fault):  db ' ./watched shrink -runs 8 seed-2
 equal 'has two whole failing runs' "$(long_failures)" 2
 holds 'and some short ones' "$(runs '.passed | not') > 2"
 
@@ -109,18 +111,32 @@ sed -i '$i [ $(wc -l <others) != 3 ] || while :; do :; done' restart.sh
 exits 1 'a candidate runs at the deadline' ./watched LATE=2,4498 "${hunt[@]}" -timeout 3600s "${faults[@]}" sh restart.sh
 holds 'and is dropped' "$(runs) <= 3"
 
-# ---- a costly chain ----
+# ---- the account ----
 
-cat >chain.sh <<'END'
-SIMRUN_NODE=db sh -c 'echo >>starts; while sleep 0.5; do :; done' &
+# A restart of `costly` makes the test fail after much work, and a restart of `cheap` at once.
+cat >two.sh <<'END'
+for n in costly cheap other; do SIMRUN_NODE=$n sh -c "echo >>$n; exec sleep 99" & done
 sleep 7
-[ $(wc -l <starts) -lt 6 ] || { dd if=/dev/zero of=/dev/null bs=1 count=13000; simrun fail 'five restarts'; }
+[ $(wc -l <costly) = 1 ] || { dd if=/dev/zero of=/dev/null bs=1 count=12000; simrun fail 'a long recovery fails'; }
+[ $(wc -l <cheap) = 1 ] || simrun fail 'an entry is lost'
 END
-faults=()
-for i in 1 2 3 4 5; do faults+=(-fault "power:node=db,call=wait4,since=${i}s,when=1,downtime=1ms,policy=none-lost"); done
-exits 130 'a hunt with a costly chain' ./watched INTERRUPT=6 hunt -j 1 -runs 9 -max-stall 0 "${faults[@]}" sh chain.sh
-says 'has not shrunk it yet' 'needs at most 5 faults'
-# The log has run 3 twice if the hunt repeats it to confirm its failure.
-between=$(jq -s 'map(.run) | index(3) - index(2) - 1' ends)
-holds 'and searches again within three runs' "${between:--1} >= 0 && ${between:--1} <= 3"
+crash_of() { echo "{kind: \"crash\", id: \"$1\", node: \"$1\", at: \"$2s\", downtime: \"1ms\"}"; }
+two_bugs=("$(crash_of other 1), $(crash_of costly 2)" "$(crash_of cheap 1)" -snapshots off -finds "$work/finds.json")
+found_runs() { jq -sc 'map(.run_folder | split("-")[2] | tonumber) | sort' "$work/finds.json"; }
+SIMRUN_DEBUG_ENDS=$PWD/ends ordered_simrun=$simrun-debug \
+	ordered_hunt 'a costly failure, and then a cheap one' "${two_bugs[@]}" -html "$work/two.html" sh two.sh
+jq -sc '.[map(.run) | rindex(1):][]' ends >last && mv last ends # those of the hunt that has both
+equal 'the search goes on before the first is explained' "$(jq -sc 'map(.run)[:3]' ends)" '[1,2,3]'
+equal 'the cheap one is explained first' "$(jq -s '.[3:6] | all(.syscalls < 12000)' ends)" true
+equal 'both are explained in the end' "$(jq -sc 'map(.shrunk)' "$work/finds.json")" '[true,true]'
+says 'the page says how the cost was divided' '% of the cost went to searching and [0-9]+% to explaining' "$work/two.html"
+
+# Nothing may be lost while one failure waits and the other is shrunk, or while the second is.
+for ended in 4 $(($(runs) - 2)); do
+	SIMRUN_DEBUG_INTERRUPT=$ended ordered_simrun=$simrun-debug ordered_status=130 \
+		ordered_hunt "Ctrl-C after $ended runs" "${two_bugs[@]}" sh two.sh
+	equal "... leaves both finds" "$(found_runs)" '[2,3]'
+done
+SIMRUN_DEBUG_LATE=5,4500 ordered_simrun=$simrun-debug ordered_hunt 'the deadline' "${two_bugs[@]}" -for 1h sh two.sh
+equal '... leaves both finds' "$(found_runs)" '[2,3]'
 done_testing

@@ -31,8 +31,7 @@ unshrunk=$(whole_runs)
 says 'has its conversation' 'the run fails' "$(find_dir)/conversation.jsonl"
 hunt 'a find' -runs 20 -until-fail
 says 'has one fault' '^  (cause|fault):  server crashes'
-says 'the hunt says at once that it fails' '^simrun: run [0-9]+ failed .*; to see it now: simrun replay \.simrun/hunt-'
-equal 'shrinking repeats no start-up' "$(whole_runs)" "$unshrunk"
+equal 'shrinking repeats the start-up only for the stored run' "$(whole_runs)" $((unshrunk + 1))
 holds 'it takes few runs' "$(further_runs) <= 10"
 hash=$(find_hash)
 equal 'it is stored with the usual file system' "$(jq -r .config.disk "$(find_dir)/run.json")" ext4
@@ -133,7 +132,8 @@ if have 'a retry' python3; then
 	answers 1 'a find with messages' 's  driver -> db #[0-9]+ +put' simrun hunt -c setup.json -j 1 -runs 20 \
 		-until-fail -dependency db -faults lost-message -snapshots stats sh once.sh
 	silent 'they are compared' 'not compared'
-	equal 'with those of the first run, so only the stored run follows' "$(whole_runs)" 2
+	equal 'with those of the first run, so only the confirming and the stored run follow' "$(whole_runs)" 3
+	says 'the hunt says at once that it fails' '^simrun: run [0-9]+ failed .*; to see it now: simrun replay \.simrun/hunt-'
 	lose=lost-message:on=driver,data=put
 	exits 1 'a harmless fault shifts the count of another' simrun -q -seed 2 -sched fifo -fault $lose,when=1 -fault $lose,when=3 \
 		sh -c 'SIMRUN_NODE=db python3 -S retry.py server & python3 -S retry.py'
