@@ -23,6 +23,9 @@ struct job {
 	struct run_config before_exit_check;
 	bool had_completed_setup; /* the run that has asked for it */
 	unsigned exit_checks;     /* the number of such runs so far */
+	/* While the job makes a run with LEFTOVER_CONTROL: its own configuration. */
+	struct run_config before_spin_control;
+	uint64_t until_calls;     /* while it makes a run with LEFTOVER_EXAMINE: its own cfg.until_calls */
 
 	struct patience *patience; /* of the command's engine */
 	bool is_aside;
@@ -66,6 +69,11 @@ void exit_check_begin(struct job *job);
  * that run. That is no answer, so the error becomes the job's result.
  */
 bool exit_check_end(struct job *job);
+
+/* ---- leftover_check.c ---- */
+
+/* Prepares the job's next attempt after one that has asked for another leftover_check, or that had LEFTOVER_CONTROL. */
+void leftover_check_next(struct job *job);
 
 /* ---- patience.c ---- */
 

@@ -223,6 +223,8 @@ bool restart_prepare(struct engine *en, const struct source *source, struct job 
 	} else if (res->met_workload) {
 		learn_of_workload(en, &job->trial);
 		memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
+	} else if (!res->later_epoch_s && (res->next_leftover_check || cfg->leftover_check == LEFTOVER_CONTROL)) {
+		leftover_check_next(job);
 	} else if (res->too_costly && (res->cls != CLASS_PASS || res->matched_output)) {
 		cfg->until_calls = 0; /* only the whole run can be a find */
 	} else if (is_cut_short(&job->trial) && (outcome_of(res) != OUTCOME_PASSED || res->matched_output)) {

@@ -24,7 +24,8 @@ static void show(struct echo *e, const char *data, size_t n)
 static void stop_comparing(struct echo *e)
 {
 	static const char notice[] = "simrun: the run started again with a later date, because it met a newer file, "
-				     "or with a copy of a mapped file; its output follows from the beginning\n";
+				     "with a copy of a mapped file, or after a check for a spinning thread; "
+				     "its output follows from the beginning\n";
 	struct echoed same = {0};
 
 	add(&same, e->held.data, MIN(e->held.len, e->shown.bytes));

@@ -192,7 +192,7 @@ bool failure_is_undone_read(const struct failure *f)
 
 bool failure_names_its_cause(const struct failure *f)
 {
-	return failure_is_undone_read(f);
+	return failure_is_undone_read(f) || f->cls == CLASS_LEAK || f->cls == CLASS_SPIN;
 }
 
 static bool is_from_checker(const struct failure *f)

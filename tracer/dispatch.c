@@ -23,6 +23,7 @@
 #include "tracer/process/exit.h"
 #include "tracer/process/task_life.h"
 #include "tracer/sandbox/plain/plain.h"
+#include "tracer/scenario/leftover/leftover.h"
 #include "tracer/sys/aio/request.h"
 #include "kernel/abi/used_args.h"
 #include "tracer/sys/mem/mem.h"
@@ -85,6 +86,7 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 {
 	int64_t slow_ns;
 
+	leftovers_after_call(&t->call, v.value);
 	t->in_call = false;
 	t->reply = v;
 	if (v.kind == V_CONTINUE && outer_filter_refuses(t->call.nr)) /* the kernel would perform the carrier */

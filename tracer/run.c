@@ -81,6 +81,7 @@
 #include "tracer/vfs/simrun_alias.h"
 #include "tracer/tool/tool_workload.h"
 #include "tracer/scenario/forbid.h"
+#include "tracer/scenario/leftover/leftover.h"
 #include "tracer/scenario/phase.h"
 #include "run/result.h"
 #include "tracer/scenario/sdk.h"
@@ -144,6 +145,12 @@ static void on_reseed(struct sim *s)
 		templates_reseed(s);
 }
 
+static void on_proc_ending(struct sim *s, struct proc *p)
+{
+	leftovers_proc_ending(s, p);
+	requests_proc_ending(s, p);
+}
+
 static void on_proc_ended(struct sim *s, struct proc *p)
 {
 	if (s->faults)
@@ -192,7 +199,7 @@ static const struct sim_hooks hooks = {
 	.reseed = on_reseed,
 	.dispatch_request = dispatch_request,
 	.end_request_delays = requests_end_delays,
-	.proc_ending = requests_proc_ending,
+	.proc_ending = on_proc_ending,
 	.stack_json = stack_json,
 	.template_needed = branch_copy_template,
 	.maps_shown = branch_maps_shown,
@@ -344,6 +351,7 @@ static void init_kernel(struct sim *s)
 	stage_init(s);
 	templates_init(s);
 	phases_init(s);
+	leftovers_init(s);
 }
 
 static int enter_view(struct sim *s, struct err *e)
@@ -548,6 +556,7 @@ static void judge_and_describe(struct sim *s)
 	s->res->missing_retry = fails_for_missing_retry(s->cfg, s->res);
 	if (giving_up_of(s->cfg, s->res) == GIVING_UP_CERTAIN)
 		giving_up_apply(s->res);
+	leftovers_result(s);
 }
 
 int run_seed(const struct run_config *cfg, const struct tool_commands *tool, struct run_result *res, struct err *e)
@@ -575,6 +584,7 @@ int run_seed(const struct run_config *cfg, const struct tool_commands *tool, str
 	if (!rc) {
 		gdb_begin(s);
 		sim_loop(s);
+		leftovers_end(s);
 		list_each(p, &s->kern.proc_list, struct proc, in_kern)
 			host_kill_check_parked(s, p);
 		rc = branch_check(s, e);

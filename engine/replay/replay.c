@@ -213,7 +213,8 @@ static bool debugs_dead_node(const struct replay *rp, const char *gdb)
 	char *node = xstrndup(gdb, strcspn(gdb, ":"));
 	json_t *result = stored_load(AT_FDCWD, rp->dir, STORED_RESULT);
 	const json_t *symptom = json_array_get(json_object_get(result, "symptoms"), 0);
-	const bool dead = json_object_get(symptom, "ended_ns") && !strcmp(json_text_at(symptom, "node"), node);
+	const bool dead = json_object_get(symptom, "ended_ns") && !strcmp(json_text_at(symptom, "node"), node) &&
+			  !json_object_get(json_object_get(result, "postmortem"), "leftover");
 
 	json_decref(result);
 	free(node);

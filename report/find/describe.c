@@ -581,6 +581,7 @@ void find_record_lines(const struct find_record *f, bool verbose, struct find_li
 	focus.failure_ns = failure_ns;
 	exchanges_index(&focus.exchanges, events);
 	conversation_lines(&messages, verbose ? NULL : &focus, out);
+	stacks_add_leftover(result, out);
 	stacks_add_crash(result, out);
 	stacks_add_blocked(result, verbose ? NULL : &focus, out);
 	exchanges_clear(&focus.exchanges);

@@ -19,7 +19,7 @@ static struct stack stack_of(const json_t *j)
 }
 
 /*
- * Returns the array `name` in the member "postmortem" of result.json, which describes the threads of a failed run; or
+ * Returns `name` in the member "postmortem" of result.json, which describes the threads of a failed run; or
  * NULL if there is none.
  */
 static const json_t *postmortem(const json_t *result, const char *name)
@@ -80,6 +80,50 @@ void stacks_add_crash(const json_t *result, struct find_lines *out)
 	}
 	stack_clear(&stack);
 	buf_clear(&text);
+}
+
+/* Appends where the leftover's stack is: "at" its lines of the program, or else "in" its innermost functions. */
+static void add_place(const json_t *leftover, struct buf *out)
+{
+	struct stack stack = stack_of(leftover);
+
+	if (*json_text_at(leftover, "lines")) {
+		buf_addf(out, "at %s", json_text_at(leftover, "lines"));
+	} else {
+		buf_adds(out, "in ");
+		stack_callers(&stack, out);
+	}
+	stack_clear(&stack);
+}
+
+void stacks_add_leftover(const json_t *result, struct find_lines *out)
+{
+	const json_t *leftover = postmortem(result, "leftover");
+	const int64_t since_ns = json_count_at(leftover, "since_ns");
+	const double seconds = (double)(json_count_at(leftover, "time_ns") - since_ns) / 1e9;
+	const char *syscall = json_text_at(leftover, "syscall"), *sender = json_text_at(leftover, "sender");
+	const char *ending = json_flag_at(leftover, "ended") ? ", when the process ended" : "";
+	struct buf since = {}, place = {};
+
+	if (!leftover)
+		return;
+	sentence_add_time(&since, since_ns);
+	add_place(leftover, &place);
+	if (!json_object_get(leftover, "sockets")) {
+		find_say(out, "thread %" PRId64 " repeats %s %s, and neither moves data nor blocks",
+			 json_count_at(leftover, "thread"), syscall, place.data);
+		find_say(out, "it began at %s, and still used a whole CPU %.0f s later%s; without faults, no thread spins",
+			 since.data, seconds, ending);
+	} else {
+		if (*sender)
+			find_say(out, "a runtime opened the connections, for requests such as one at %s", sender);
+		else
+			find_say(out, "the connections were opened %s", place.data);
+		find_say(out, "%s returned %s at %s, and descriptor %" PRId64 " was still open %.0f s later%s", syscall,
+			 json_text_at(leftover, "error"), since.data, json_count_at(leftover, "descriptor"), seconds, ending);
+	}
+	buf_clear(&since);
+	buf_clear(&place);
 }
 
 /* Returns whether one of the first `n` lines already shows a thread of `node` that waits at the location of `stack`. */

@@ -7,6 +7,8 @@
 
 #include <jansson.h>
 
+/* Adds the cause of a failure of the class leak or spin: where the process is, and since when. */
+void stacks_add_leftover(const json_t *result, struct find_lines *out);
 /* Adds the last fatal signal, with the stack of its thread. */
 void stacks_add_crash(const json_t *result, struct find_lines *out);
 /*

@@ -41,6 +41,14 @@ void output_begin(struct sim *s)
 	echo_init(&s->echo[1], s->cfg->guest_err, s->cfg->echoed[1]);
 }
 
+void output_mute(struct sim *s)
+{
+	for (int err = 0; err < 2; err++) {
+		echo_finish(&s->echo[err], true);
+		s->echo[err].fd = -1;
+	}
+}
+
 static void store_line(struct sim *s, const struct spool_line *line)
 {
 	struct buf b = {0};

@@ -13,6 +13,8 @@ void output_emit(struct sim *s, struct proc *p, bool err, const void *buf, size_
 /* The same for what a node has redirected. It is only shown and stored, and never decides or ends a run. */
 void output_log(struct sim *s, const struct proc *p, bool err, const char *data, size_t n);
 void output_begin(struct sim *s);
+/* Stops copying output to the terminal. The run still stores it. */
+void output_mute(struct sim *s);
 void output_finish(struct sim *s);
 void output_end(struct sim *s);
 /* Ends an unfinished line of the driver on the command's output. It follows epoch_end(). */

@@ -44,6 +44,7 @@ struct timeouts {
 
 struct postmortem {
 	json_t *signals;
+	json_t *leftover;    /* may be NULL */
 	struct long_wait *v; /* the oldest first */
 	size_t n;
 	struct map timeouts; /* by thread id */
@@ -295,6 +296,12 @@ static bool may_report_hang(const struct run_result *res, const json_t *signals)
 	       (res->cls == CLASS_CRASH && !strcmp(json_text_at(last, "signal"), "SIGABRT"));
 }
 
+void postmortem_set_leftover(struct sim *s, json_t *leftover)
+{
+	ENSURE(!postmortem_of(s)->leftover);
+	s->postmortem->leftover = leftover;
+}
+
 void postmortem_result(struct sim *s)
 {
 	json_t *signals, *j;
@@ -303,10 +310,10 @@ void postmortem_result(struct sim *s)
 	if (s->cfg->omits_waits || s->gdb || verdict_status(s->res->cls) != STATUS_FAIL)
 		return;
 	signals = postmortem_of(s)->signals;
-	j = json_pack("{s:o,s:O}", "blocked", may_report_hang(s->res, signals) ? longest_waits(s) : json_array(),
-		      "fatal_signals", signals);
+	j = json_pack("{s:o,s:O,s:O*}", "blocked", may_report_hang(s->res, signals) ? longest_waits(s) : json_array(),
+		      "fatal_signals", signals, "leftover", s->postmortem->leftover);
 	text = json_dumps(j, JSON_COMPACT);
-	if (json_array_size(signals) || json_array_size(json_object_get(j, "blocked")))
+	if (json_array_size(signals) || json_array_size(json_object_get(j, "blocked")) || s->postmortem->leftover)
 		buf_adds(&s->res->postmortem, text);
 	free(text);
 	json_decref(j);

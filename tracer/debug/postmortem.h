@@ -8,6 +8,7 @@
 
 #include <stdint.h>
 
+struct json_t;
 struct proc;
 struct sim;
 struct task;
@@ -18,6 +19,8 @@ void postmortem_call_done(struct sim *s, const struct task *t, int64_t result);
 void postmortem_fatal_signal(struct sim *s, struct task *t, int sig);
 /* Records the blocked threads of a process that ends with an error or after a forbidden line, as under a watchdog. */
 void postmortem_process_ends(struct sim *s, const struct proc *p);
+/* Records what a fault has left behind, as the member "leftover". It takes over the reference. */
+void postmortem_set_leftover(struct sim *s, struct json_t *leftover);
 /* Fills run_result.postmortem. It stops threads, so the run must be over. */
 void postmortem_result(struct sim *s);
 

@@ -619,7 +619,8 @@ void recorder_result(struct sim *s, const struct plan *applied)
 	put_faults_before_effects(&r->talk);
 	senders_drop_wrappers(s, &r->talk);
 	marks_of_tests(&r->talk, &r->senders);
-	conversation_add_left_behind(&r->talk);
+	if (res->cls != CLASS_LEAK) /* its cause names those connections */
+		conversation_add_left_behind(&r->talk);
 	conversation_choose(&r->talk, !has_local_cause(s, applied),
 			    verdict_is_stuck(res->cls) || s->cfg->stops_in_wait);
 	conversation_dump(&r->talk, res->virtual_ns, &res->conversation);

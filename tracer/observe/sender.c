@@ -254,3 +254,15 @@ void senders_renew(struct senders *all)
 	map_clear(&all->alike);
 	all->since_fault = 0;
 }
+
+void senders_clear(struct senders *all)
+{
+	map_each(&all->processes, i)
+		free(all->processes.vals[i]);
+	for (size_t i = 0; i < all->ntests; i++)
+		free((char *)(uintptr_t)all->tests[i].function);
+	free(all->tests);
+	map_clear(&all->processes);
+	map_clear(&all->alike);
+	*all = (struct senders){};
+}

@@ -31,5 +31,7 @@ const char *sender_callers(struct sim *s, struct senders *all, const struct node
 void senders_drop_wrappers(struct sim *s, const struct conversation *c);
 /* The messages after set-up and after a fault matter most, so they get a new allowance. */
 void senders_renew(struct senders *all);
+/* Frees what *all holds. */
+void senders_clear(struct senders *all);
 
 #endif

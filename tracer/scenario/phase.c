@@ -14,6 +14,7 @@
 #include "tracer/process/last_words.h"
 #include "tracer/process/node.h"
 #include "tracer/scenario/horizon.h"
+#include "tracer/scenario/leftover/leftover.h"
 #include "tracer/scenario/readiness.h"
 #include "tracer/scenario/sdk.h"
 #include "tracer/core/sim.h"
@@ -84,7 +85,7 @@ static void on_horizon(struct timer *t)
 {
 	struct sim *s = container_of(t, struct phases, end)->s;
 
-	if (stage_parting(s))
+	if (stage_parting(s) || leftovers_prolong_run(s))
 		return;
 	s->res->horizon = true;
 	line(s, NULL, "the time horizon: the duration of the run is over");

@@ -17,6 +17,7 @@
 #include "tracer/process/node.h"
 #include "tracer/process/node_setup.h"
 #include "tracer/scenario/forbid.h"
+#include "tracer/scenario/leftover/leftover.h"
 #include "tracer/scenario/phase.h"
 #include "tracer/scenario/program_launch.h"
 #include "tracer/scenario/readiness.h"
@@ -309,7 +310,7 @@ static void next_finally(struct sim *s)
 	if (a == st->actor + st->n) {
 		if (server_exit_awaits_recovery(s))
 			timer_arm(&s->kern.clock, &st->action_poll, s->kern.clock.now_ns + NS_PER_S, on_action_poll);
-		else
+		else if (!leftovers_prolong_run(s))
 			part(s);
 		return;
 	}

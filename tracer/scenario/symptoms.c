@@ -19,6 +19,7 @@
 #include "tracer/process/node.h"
 #include "tracer/process/sanitizers.h"
 #include "tracer/scenario/forbid.h"
+#include "tracer/scenario/leftover/leftover.h"
 #include "tracer/scenario/server_exit.h"
 #include "tracer/scenario/stage.h"
 #include "judge/outcome.h"
@@ -115,6 +116,14 @@ static void add_property(struct choice *c)
 	SYMPTOM_SET(symptom.message, result_message_past_node(r));
 	SYMPTOM_SET(symptom.key, r->group);
 	quote_output(c, &symptom);
+	add(c, &symptom);
+}
+
+static void add_leftover(struct choice *c)
+{
+	struct symptom symptom = *leftovers_symptom(c->sim);
+
+	key_by_program(&symptom, c->blamed, c->sim->res->group);
 	add(c, &symptom);
 }
 
@@ -301,6 +310,10 @@ static bool add_specific(struct choice *c)
 		if (!c->sim->deadlock || c->sim->deadlock->source == SYMPTOM_VERDICT)
 			return false;
 		add(c, c->sim->deadlock);
+		return true;
+	case CLASS_LEAK:
+	case CLASS_SPIN:
+		add_leftover(c);
 		return true;
 	case CLASS_IDLE:
 	case CLASS_LIVENESS:
