@@ -25,7 +25,7 @@ struct job {
 	unsigned exit_checks;     /* the number of such runs so far */
 	/* While the job makes a run with LEFTOVER_CONTROL: its own configuration. */
 	struct run_config before_spin_control;
-	uint64_t until_calls;     /* while it makes a run with LEFTOVER_EXAMINE: its own cfg.until_calls */
+	uint64_t until_calls; /* while it makes a run with LEFTOVER_EXAMINE: its own cfg.until_calls */
 
 	struct patience *patience; /* of the command's engine */
 	bool is_aside;

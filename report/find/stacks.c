@@ -112,7 +112,8 @@ void stacks_add_leftover(const json_t *result, struct find_lines *out)
 	if (!json_object_get(leftover, "sockets")) {
 		find_say(out, "thread %" PRId64 " repeats %s %s, and neither moves data nor blocks",
 			 json_count_at(leftover, "thread"), syscall, place.data);
-		find_say(out, "it began at %s, and still used a whole CPU %.0f s later%s; without faults, no thread spins",
+		find_say(out,
+			 "it began at %s, and still used a whole CPU %.0f s later%s; without faults, no thread spins",
 			 since.data, seconds, ending);
 	} else {
 		if (*sender)
@@ -120,7 +121,8 @@ void stacks_add_leftover(const json_t *result, struct find_lines *out)
 		else
 			find_say(out, "the connections were opened %s", place.data);
 		find_say(out, "%s returned %s at %s, and descriptor %" PRId64 " was still open %.0f s later%s", syscall,
-			 json_text_at(leftover, "error"), since.data, json_count_at(leftover, "descriptor"), seconds, ending);
+			 json_text_at(leftover, "error"), since.data, json_count_at(leftover, "descriptor"), seconds,
+			 ending);
 	}
 	buf_clear(&since);
 	buf_clear(&place);

@@ -255,6 +255,8 @@ static void result(void *ctx, struct trial *t)
 		reach_add_run(&h->en.reporter.reach, t);
 	costly_learn(&h->costly, t, h->o->watcher ? NULL : dir); /* a watcher only counts unfinished runs */
 	triage_count_run(&h->triage, t);
+	if (!h->o->watcher)
+		slow_recovery_learn(&h->slow_recovery, t, dir);
 	/* Give a failure to triage and to the corpus. */
 	if (outcome_is_bad(&t->res) && triage_add(&h->triage, t, dir) && search_profile(h->search))
 		stored_failures_keep(search_stored_failures(h->search), t);
@@ -572,6 +574,7 @@ int hunt_run(struct hunt_options *o)
 	json_decref(o->run.bounds);
 	o->run.bounds = NULL;
 	strvec_clear(&h.costly.listed);
+	slow_recovery_clear(&h.slow_recovery);
 	buf_clear(&h.flaky);
 	buf_clear(&h.undecided);
 	memory_close(&h.memory);

@@ -259,6 +259,7 @@ void hunt_conclude(struct hunt *h)
 		console_take(&r->document.part[PART_ALERTS], &alerts);
 		describe_search(h, r, &notes);
 		conclude_memory(h, r, &notes);
+		slow_recovery_warn(&h->slow_recovery, r);
 	} else if (tally->worst != STATUS_HARNESS) {
 		buf_addf(&notes, "the run without faults %s, so nothing else was tested\n",
 			 tally_bad(tally) || tally->known ? "does not pass" : "is inconclusive");

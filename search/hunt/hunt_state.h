@@ -5,6 +5,7 @@
 #include "engine/engine.h"
 #include "search/hunt/advice/pace.h"
 #include "search/hunt/endings/costly.h"
+#include "search/hunt/endings/slow_recovery.h"
 #include "search/hunt/memory/memory.h"
 #include "search/hunt/search.h"
 #include "search/hunt/values/turns.h"
@@ -29,6 +30,7 @@ struct hunt {
 	struct watch watch;
 	struct costly costly;
 	struct side_job *chore;  /* a side job of the hunt itself, outside the queue of triage; or NULL */
+	struct slow_recovery slow_recovery;
 	size_t completed;        /* the number of finds that add_conversation() has seen */
 	char *baseline;          /* the directory of a run without faults that has just failed; or NULL */
 	uint64_t other_seeds;    /* the number of seeds tried because the run without faults failed */

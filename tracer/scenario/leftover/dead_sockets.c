@@ -182,7 +182,8 @@ static void note_told(struct dead_sockets *all, struct call *c, int error)
 		     (struct dead_socket){.fd = (int)c->arg[0],
 					  .file_id = t->sock.file->id,
 					  .group = group_of(all, &t->sock),
-					  .peer = t->conn ? c->sim->nodes[node_index(conn_node(t->conn, !t->side))] : nullptr,
+					  .peer = t->conn ? c->sim->nodes[node_index(conn_node(t->conn, !t->side))]
+							  : nullptr,
 					  .syscall = c->row->name,
 					  .error = error,
 					  .told_ns = c->k->clock.now_ns,
@@ -285,15 +286,15 @@ static void describe(const struct dead_sockets *all, const struct sim *s, const 
 	const struct place *place = map_get(&all->place_of, d->file_id) ?: &inherited;
 	const bool is_accepted = sock_is_accepted(sock_of(fdtab_get(p->fds, d->fd)));
 
-	*out = (struct finding){
-		.cls = CLASS_LEAK,
-		.group = "never closes its broken connections",
-		.before_place = is_accepted ? ", accepted in " : ", opened in ",
-		.stack = &place->stack,
-		.at_ns = leak.proved_ns - s->boot_ns,
-		.facts = json_pack("{s:i,s:i,s:s,s:s,s:I,s:s*}", "sockets", (int)leak.count, "descriptor", d->fd,
-				   "syscall", d->syscall, "error", d->error ? strerrorname_np(d->error) : "EOF", "since_ns",
-				   (json_int_t)(d->told_ns - s->boot_ns), "sender", place->sender)};
+	*out = (struct finding){.cls = CLASS_LEAK,
+				.group = "never closes its broken connections",
+				.before_place = is_accepted ? ", accepted in " : ", opened in ",
+				.stack = &place->stack,
+				.at_ns = leak.proved_ns - s->boot_ns,
+				.facts = json_pack("{s:i,s:i,s:s,s:s,s:I,s:s*}", "sockets", (int)leak.count,
+						   "descriptor", d->fd, "syscall", d->syscall, "error",
+						   d->error ? strerrorname_np(d->error) : "EOF", "since_ns",
+						   (json_int_t)(d->told_ns - s->boot_ns), "sender", place->sender)};
 	buf_adds(&out->message, out->group);
 	if (d->peer)
 		buf_addf(&out->message, " %s %s", is_accepted ? "from" : "to", d->peer->name);

@@ -103,9 +103,10 @@ static void fail(struct leftovers *l, const struct proc *p, struct finding *foun
 {
 	struct sim *s = l->sim;
 	const struct node *node = sim_node_of(s, p);
+	const struct thread *thread = proc_main_thread(p);
 	struct buf text = {};
 
-	buf_addf(&text, "%s %s", node->index ? node->name : proc_main_thread(p)->comm, found->message.data);
+	buf_addf(&text, "%s %s", node->index ? node->name : thread ? thread->comm : p->comm, found->message.data);
 	l->symptom = (struct symptom){.source = SYMPTOM_VERDICT, .ended_ns = found->at_ns};
 	SYMPTOM_SET(l->symptom.message, text.data);
 	locate_symptom(&l->symptom, found->stack);
@@ -189,7 +190,7 @@ void leftovers_after_call(struct call *c, int64_t result)
 void leftovers_proc_ending(struct sim *s, const struct proc *p)
 {
 	struct leftovers *l = watching(s, p);
-	struct finding found;
+	struct finding found = {};
 
 	if (!l)
 		return;
@@ -213,7 +214,7 @@ static void on_overtime(struct timer *t)
 	struct sim *s = l->sim;
 	const bool is_over = s->kern.clock.now_ns - l->test_end_ns >= overtime_ns ||
 			     s->hash.calls - l->calls_at_test_end >= overtime_calls;
-	struct finding found;
+	struct finding found = {};
 	const struct proc *p;
 
 	if (s->finished || s->decided || l->is_done)

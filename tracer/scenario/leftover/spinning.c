@@ -18,7 +18,7 @@ enum {
 	SUSPECT_CALLS = 20000, /* of one spin; a program may poll a fixed number of times before it sleeps */
 	/* A program may spin while a fault lasts. But a hunt would soon abandon the run as too costly. */
 	SUSPECT_CALLS_IN_FAULT = 100000,
-	DELAY_SHARE = 16,      /* a delay is this fraction of the time since the thread's last work */
+	DELAY_SHARE = 16, /* a delay is this fraction of the time since the thread's last work */
 };
 
 /* A spin ends if no thread of its process spins for this long. */
