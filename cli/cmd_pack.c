@@ -47,8 +47,10 @@ static int write_archive(const struct pack_options *o, struct err *e)
 
 static int write_pin(const struct pack_options *o, struct err *e)
 {
-	return pin_run(&(struct pinning){.run = o->run, .file = o->output, .variables = o->harmless, .replace = true},
-		       e);
+	const struct pinning pinning = {
+		.run = o->run, .file = o->output, .variables = o->harmless, .replace = true, .is_brief = !o->list};
+
+	return pin_run(&pinning, e);
 }
 
 /*

@@ -4,6 +4,7 @@
 #include "base/printable.h"
 #include "base/text.h"
 #include "report/find/describe.h"
+#include "report/page/page_find.h"
 #include "report/report_cause.h"
 #include "report/report_disk.h"
 #include "report/report_links.h"
@@ -145,12 +146,11 @@ static int stop_at_other_node(void *ctx, const struct spool_line *line)
 	return strcmp(line->node, "driver") && !line->is_log ? -1 : 0;
 }
 
-/* Appends the lines on the run's settings, links and nodes. */
+/* Appends the lines on the run's links and nodes. */
 static void add_surroundings(const struct reporter *r, const struct trial *t, struct console_text *out)
 {
 	struct buf text = {0};
 
-	report_durable(t->cfg.durable, &text);
 	report_links(&t->res.links, &text);
 	reporter_add_auto_nodes(r, &text);
 	/* A server's first lines are the driver's, and are shown. Without a word on the others, it would look stuck. */
@@ -262,6 +262,7 @@ static void add_short_body(const struct reporter *r, const struct trial *t, stru
 		find_say_as(&f.notes, ROLE_REASON, "%s", res->message);
 	say_other_failures(res, &f.notes);
 	add_record_lines(r, t, &f);
+	page_find_write(f.dir, &f.notes);
 	rows += keep_stacks(&f.notes);
 	if (r->explanation) /* like a hunt's find */
 		find_lines_show(&f.notes, out);

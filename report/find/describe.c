@@ -377,10 +377,10 @@ static void hide_repeated_output(struct find_lines *lines, size_t n)
 static void quote_output(void *ctx, const struct spool_line *line, enum output_reason reason)
 {
 	struct quotation *q = ctx;
-	enum line_rank rank = reason == OUTPUT_EXCEPTION ? RANK_EXCEPTION
-			      : reason == OUTPUT_RARE    ? RANK_UNUSUAL
-			      : reason == OUTPUT_DETAIL  ? RANK_REACTION
-							 : RANK_CONTEXT;
+	enum line_rank rank = reason >= OUTPUT_ERROR    ? RANK_EXCEPTION
+			      : reason == OUTPUT_RARE   ? RANK_UNUSUAL
+			      : reason == OUTPUT_DETAIL ? RANK_REACTION
+							: RANK_CONTEXT;
 	struct buf text = {0};
 
 	if (q->has_counterexample && line->time_ns < 0)
@@ -390,7 +390,7 @@ static void quote_output(void *ctx, const struct spool_line *line, enum output_r
 	output_excerpt_format(
 		&(struct spool_line){.time_ns = -1, .node = line->node, .text = line->text, .len = line->len}, &text);
 	find_lines_add_at(q->out, ROLE_OUTPUT, rank, line->time_ns, text.data)->is_detail =
-		q->is_brief && q->is_explained && reason == OUTPUT_RARE;
+		q->is_brief && q->is_explained && (reason == OUTPUT_RARE || reason == OUTPUT_ERROR);
 	if (q->is_brief)
 		hide_repeated_output(q->out, text.len);
 	buf_clear(&text);

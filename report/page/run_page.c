@@ -7,6 +7,7 @@
 #include "base/whole_file.h"
 #include "masking/masking.h"
 #include "report/find/describe.h"
+#include "report/page/page_find.h"
 #include "report/page/recording.h"
 #include "report/page/run_page_files.h"
 #include "run/result.h"
@@ -373,6 +374,8 @@ int run_page_replace(int dir, const char *path, struct err *e)
 	struct buf page = {0};
 	int rc = run_page_build(&page, dir, path, -1, e) < 0 ? -1 : 0;
 
+	if (!rc)
+		page_find_keep(dir, &page);
 	if (!rc && whole_file_replace(dir, RUN_PAGE_NAME, page.data, page.len))
 		rc = err_set(e, errno, "cannot write " RUN_PAGE_NAME);
 	buf_clear(&page);

@@ -112,7 +112,8 @@ static void describe_runs(struct reporter *r, const struct tally *tally)
 
 	coverage_text(&r->coverage, document_unit(d), &text);
 	console_take(&d->part[PART_LISTS], &text);
-	report_durable(r->o->cfg.durable, &text);
+	if (!tally_bad(tally)) /* it limits what a pass means, and has no bearing on a failure */
+		report_durable(r->o->cfg.durable, &text);
 	reporter_add_auto_nodes(r, &text);
 	add_faults(r, tally, &text);
 	edges_seen_text(&r->edges, &text);

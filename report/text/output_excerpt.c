@@ -209,7 +209,9 @@ static void keep_unusual(struct picker *p, struct failure_lines quoted)
 		keep(p, &p->unusual[i],
 		     &(struct spool_line){e->time_ns, e->node, e->text, strlen(e->text), false, false});
 		p->unusual[i].number = e->line;
-		p->unusual[i].reason = e->is_exception ? OUTPUT_EXCEPTION : OUTPUT_RARE;
+		p->unusual[i].reason = e->is_exception            ? OUTPUT_EXCEPTION
+				       : unusual_line_is_error(e) ? OUTPUT_ERROR
+								  : OUTPUT_RARE;
 	}
 	output_digest_clear(&p->digest);
 }

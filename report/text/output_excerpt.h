@@ -24,6 +24,7 @@ enum output_reason {
 	OUTPUT_LAST,   /* a node's last lines, or the main ones of the symptom */
 	OUTPUT_DETAIL, /* the symptom's other lines */
 	OUTPUT_RARE,
+	OUTPUT_ERROR, /* a line of that level which only the failed run has printed */
 	OUTPUT_EXCEPTION,
 };
 

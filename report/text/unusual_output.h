@@ -1,4 +1,4 @@
-/* What a failed run has printed only because of its faults: its exceptions, and then its rarest lines. */
+/* What a failed run has printed only because of its faults: its exceptions and errors, and then its rarest lines. */
 #ifndef REPORT_TEXT_UNUSUAL_OUTPUT_H
 #define REPORT_TEXT_UNUSUAL_OUTPUT_H
 
@@ -16,6 +16,9 @@ struct failure_lines {
 
 /* Returns a new JSON array of the keys of the lines that a run without faults has printed, for output_excerpt.usual. */
 json_t *usual_output_of(int spool);
+/* Returns whether the entry is a log line of the level error or worse, and says more than that a peer is unreachable.
+ */
+bool unusual_line_is_error(const struct digest_entry *e);
 /*
  * Fills out[] with the exceptions and rare lines of a run's output, as summarized in *d, that are most worth showing.
  * Returns their number. It skips lines that a run without faults prints too, and those that are `quoted` anyway.

@@ -2,6 +2,7 @@
 #include "search/hunt/hunt_state.h"
 
 #include "base/mem.h"
+#include "report/page/page_find.h"
 #include "report/text/status_line.h"
 #include "search/hunt/advice/next_hunt.h"
 #include "search/hunt/faults/fault_scope.h"
@@ -280,6 +281,8 @@ void hunt_conclude(struct hunt *h)
 		reporter_message(r, "%s", e.msg);
 	finds_set_usual_output(finds, h->usual_output);
 	finds_report(finds, r);
+	for (size_t i = 0; i < r->document.nfinds; i++)
+		page_find_write(r->document.finds[i].folder.unmasked, &r->document.finds[i].body);
 	for (size_t i = 0; h->journal && i < finds->n; i++)
 		journal_add_find(h->journal, find_json(finds->v[i]));
 	if (h->o->watcher)

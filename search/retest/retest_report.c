@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/mem.h"
 #include "base/printable.h"
+#include "report/page/page_find.h"
 #include "run/result.h"
 #include "store/pack/folder.h"
 #include "store/pin/recorded_failure.h"
@@ -43,6 +44,7 @@ static void print_body(const struct failure_group *group, const struct retest_fa
 	find_say_injected(&lines, &plan, failure_time(&f->res), NULL);
 	plan_clear(&plan);
 	find_record_lines(&(struct find_record){.failure = group->failure, .dir = f->dir}, false, &lines);
+	page_find_write(f->dir, &lines);
 	find_lines_text(&lines, &text);
 	find_lines_clear(&lines);
 	for (size_t at = 0, n; at < text.len; at += n + 1) {

@@ -155,6 +155,27 @@ static void report(const struct stored_run *r, const struct run_secrets *secrets
 	buf_clear(&command);
 }
 
+/* Prints the one line that `pack -all` has for a run, and then any warnings about secrets that the archive still holds.
+ */
+static void report_briefly(const struct run_secrets *secrets, const char *archive, const struct pack_totals *totals)
+{
+	const char *separator = "; left out: ";
+
+	printable_put(stdout, archive);
+	printf(" (%.1f MiB)", (double)totals->packed_bytes / MIB);
+	if (secrets->n_files) {
+		printf("%s%zu file%s (-list names all)", separator, secrets->n_files, secrets->n_files == 1 ? "" : "s");
+		separator = ", ";
+	}
+	for (size_t i = 0; i < secrets->values.n; i++)
+		if (secrets->values.v[i]->replaced || secrets->values.v[i]->masked) {
+			printf("%sthe value of %s", separator, secrets->values.v[i]->name);
+			separator = ", ";
+		}
+	putchar('\n');
+	run_secrets_warn(secrets, true);
+}
+
 static int check_inputs(struct stored_run *r, const char *dir, struct err *e)
 {
 	if (!r->has_inputs)
@@ -198,7 +219,9 @@ static int write_archive(const struct pack_options *o, const char *dir, struct s
 	digests = o->is_private ? secret_record_digests(r->dir) : json_array();
 	rc = pack_write(archive, secrets->copy.path ?: r->dir, &r->inputs, digests, &totals, e);
 	json_decref(digests);
-	if (!rc)
+	if (!rc && o->all && !o->list)
+		report_briefly(secrets, archive, &totals);
+	else if (!rc)
 		report(r, secrets, archive, &totals, o);
 	free(archive);
 	return rc;

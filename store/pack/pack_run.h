@@ -8,7 +8,7 @@
 struct pack_options {
 	const char *run, *output;
 	const char *mask; /* -mask: mask the secrets in this directory instead of packing; `run` may then be NULL */
-	const char *all;  /* -all: the directory for the archives of all runs; only the command reads it */
+	const char *all;  /* -all: the directory for the archives of all runs, which each get one line */
 	struct strvec harmless, included; /* the arguments of -env and -include */
 	bool list, is_public, is_private;
 };

@@ -545,17 +545,22 @@ void run_secrets_print(const struct run_secrets *s, bool removed)
 	}
 	if (s->by_origin)
 		puts("-include PATH keeps a file of unknown origin");
-	if (s->by_origin && *s->git_error.msg) {
-		fputs("warning: files do not count as tracked: ", stdout);
-		printable_put(stdout, s->git_error.msg);
-		putchar('\n');
-	}
 	for (size_t i = 0; i < s->values.n; i++)
 		if (s->values.v[i]->replaced || s->values.v[i]->masked)
 			printf("%s the value of %s\n", start, s->values.v[i]->name);
 	for (size_t i = 0; i < s->masked.n; i++) {
 		printf("%s secrets in ", start);
 		printable_put(stdout, s->masked.v[i]);
+		putchar('\n');
+	}
+	run_secrets_warn(s, removed);
+}
+
+void run_secrets_warn(const struct run_secrets *s, bool removed)
+{
+	if (s->by_origin && *s->git_error.msg) {
+		fputs("warning: files do not count as tracked: ", stdout);
+		printable_put(stdout, s->git_error.msg);
 		putchar('\n');
 	}
 	for (size_t i = 0; removed && i < s->warnings.n; i++) {

@@ -38,6 +38,9 @@ int run_secrets_remove(struct run_secrets *s, struct stored_run *r, struct err *
 int run_secrets_mask(struct run_secrets *s, const char *dir, struct err *e);
 /* Prints a line for each secret: that it was left out if `removed`, and otherwise a warning that the archive has it. */
 void run_secrets_print(const struct run_secrets *s, bool removed);
+/* Prints only the warnings with which that ends: what may remain although it was `removed`, or is missing by accident.
+ */
+void run_secrets_warn(const struct run_secrets *s, bool removed);
 void run_secrets_clear(struct run_secrets *s);
 
 #endif

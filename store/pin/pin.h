@@ -16,6 +16,7 @@ struct pin_request {
 	const char *run_directory;      /* absolute; the secrets of the files that its run read are left out */
 	const struct strvec *variables; /* the variables of pin -env, whose values are stored even if they are secret */
 	struct strvec *withheld;        /* receives NAME=VALUE for each variable that the pin needs but only names */
+	struct buf *warnings;           /* receives the notes about secrets that stay in the pin; NULL: `notes` does */
 };
 
 /*

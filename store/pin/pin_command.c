@@ -91,8 +91,9 @@ static int pin_to(const struct pinning *p, const char *dir, const char *path, st
 {
 	char *beside = xstrdup(path), *cwd = NULL, *way = NULL, *absolute = realpath(dir, NULL);
 	struct strvec withheld = {0};
-	struct pin_request request = {.run_directory = absolute, .variables = &p->variables, .withheld = &withheld};
-	struct buf text = {0};
+	struct pin_request request = {
+		.run_directory = absolute, .variables = &p->variables, .withheld = &withheld, .warnings = notes};
+	struct buf text = {0}, unshown = {0};
 	struct subject s;
 	struct stat st;
 	const bool is_directory = stat(dir, &st) == 0 && S_ISDIR(st.st_mode);
@@ -102,6 +103,8 @@ static int pin_to(const struct pinning *p, const char *dir, const char *path, st
 		err_set(e, 0, "%s is not a run directory", dir);
 		status = STATUS_HARNESS;
 	}
+	if (p->is_brief)
+		notes = &unshown;
 	if (!status) {
 		request.directory = way = relative_path(dirname(beside), cwd);
 		if (pin_write(&s, &request, &text, notes, e) < 0 || write_checked(path, &text, &withheld, e) < 0)
@@ -111,6 +114,7 @@ static int pin_to(const struct pinning *p, const char *dir, const char *path, st
 	strvec_clear(&withheld);
 	subject_clear(&s);
 	buf_clear(&text);
+	buf_clear(&unshown);
 	free(absolute);
 	free(way);
 	free(cwd);
@@ -118,7 +122,7 @@ static int pin_to(const struct pinning *p, const char *dir, const char *path, st
 	return status;
 }
 
-static void print_result(const char *file, const struct buf *notes)
+static void print_result(const char *file, const struct buf *notes, bool is_brief)
 {
 	FILE *out = printable_stream(stdout);
 	struct buf command = {0};
@@ -128,7 +132,8 @@ static void print_result(const char *file, const struct buf *notes)
 	shell_quote(&command, program_invocation_name);
 	buf_adds(&command, " retest ");
 	shell_quote(&command, file);
-	fprintf(out, "wrote %s; test it with: %s\n", file, command.data);
+	if (!is_brief)
+		fprintf(out, "wrote %s; test it with: %s\n", file, command.data);
 	buf_clear(&command);
 	fclose(out);
 }
@@ -158,7 +163,7 @@ int pin_run(const struct pinning *p, struct err *e)
 	else if (path)
 		status = pin_to(p, dir, path, &notes, e);
 	if (!status)
-		print_result(file, &notes);
+		print_result(file, &notes, p->is_brief);
 	buf_clear(&notes);
 	free(path);
 	free(file);

@@ -9,6 +9,7 @@ struct pinning {
 	const char *run, *file;
 	struct strvec variables;
 	bool replace;
+	bool is_brief; /* it prints only the notes about secrets that stay in the pin */
 };
 
 /* Returns the name of the file that pin_run() writes. The caller frees it. */

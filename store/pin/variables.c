@@ -150,7 +150,8 @@ static void mask_remaining(json_t **pin, struct secrets *secrets, struct buf *no
 	free(dumped);
 }
 
-static void note_taken(const json_t *pin, struct secrets *secrets, const struct strvec *taken, struct buf *notes)
+static void note_taken(const json_t *pin, struct secrets *secrets, const struct strvec *taken, struct buf *notes,
+		       struct buf *warnings)
 {
 	char *text = json_dumps(pin, 0);
 	const struct secret *x;
@@ -161,7 +162,8 @@ static void note_taken(const json_t *pin, struct secrets *secrets, const struct 
 			 taken->v[i]);
 		x = secrets_named(secrets, taken->v[i]);
 		if (x && !x->kept && !x->distinctive && strstr(text, x->value))
-			buf_addf(notes, "the value of %s is too ordinary to search for, and still occurs in the pin\n",
+			buf_addf(warnings,
+				 "the value of %s is too ordinary to search for, and still occurs in the pin\n",
 				 x->name);
 	}
 	free(text);
@@ -229,7 +231,7 @@ int pin_remove_secrets(json_t **pin, const struct subject *s, const struct pin_r
 			strvec_add(&taken, secrets.v[i]->name);
 	}
 	mask_remaining(pin, &secrets, notes);
-	note_taken(*pin, &secrets, &taken, notes);
+	note_taken(*pin, &secrets, &taken, notes, request->warnings ?: notes);
 	add_withheld(request->withheld, &taken, &secrets, &s->o);
 	if (json_array_size(names))
 		json_object_set(*pin, "secrets", names);

@@ -14,7 +14,8 @@ test_record() {
 	equal 'its record is private' "$(stat -c %a $run $run/secrets.json | xargs)" '700 600'
 	equal 'and has only what the directory holds' "$(jq -r 'map(.value) | sort | join(" ")' $run/secrets.json)" \
 		'Fk29madeup2xQ Zq81madeup1'
-	answers 0 'pack -all does not need the variable' '^left out: the value of API_KEY' simrun pack -all ci/upload
+	answers 0 'pack -all does not need the variable' '; left out: .*the value of API_KEY' simrun pack -all ci/upload
+	equal 'and prints one line for the run, and a total' "$(wc -l <"$out_file")" 2
 	exits 0 'nor does a plain archive' simrun pack -o ci/upload/plain.tar.zst seed-1
 	capture simrun pack -private -o private.tar.zst seed-1
 	equal 'a private archive lacks the record' "$(tar -tf private.tar.zst | grep -cE '^run/(run|secrets).json')" 1

@@ -15,12 +15,11 @@ END
 lost=(-disk posix -fault 'power:node=db,at=1s,policy=all-lost')
 
 answers 0 'without a rule, all is lost' '^files:$' simrun "${lost[@]}" sh driver.sh
-silent 'and no rule is mentioned' 'durable by'
 answers 0 'create: keeps the names of one directory' '^files: a/1.log:0 a/2.log:0$' \
 	simrun "${lost[@]}" -durable 'create:a/*' sh driver.sh
 answers 0 'write: keeps the data of matching files' '^files: a/1.log:1 a/2.log:1 b/3:0$' \
 	simrun "${lost[@]}" -keep -durable 'create:*/*' -durable 'write:*.log' sh driver.sh
-says 'the report names the rules' "^durable by -durable, which hides missing syncs: create:\*/\*, write:\*.log$"
+silent 'a single run does not repeat the rules' 'durable by'
 equal 'run.json records them' "$(jq -c .config.durable .simrun/seed-1/run.json)" '["create:*/*","write:*.log"]'
 answers 0 'replay applies them' '^files: a/1.log:1 a/2.log:1 b/3:0$' simrun replay seed-1
 answers 0 'the sync is that of the file system' '^files: a/1.log:1 a/2.log:0$' \
@@ -39,13 +38,14 @@ equal 'a rule changes nothing before a power loss' "$(last_hash)" "$plain"
 
 answers 0 'setup: keeps what was written before its end' '^files: a/1.log:1$' \
 	simrun "${lost[@]}" -durable setup sh driver.sh 'simrun setup-complete'
-says 'setup: the report says so' '^durable by -durable, .*: everything written before the end of set-up$'
 answers 0 'setup: is off by default' '^files:$' simrun "${lost[@]}" sh driver.sh 'simrun setup-complete'
 answers 0 'setup: warns if set-up never ends' 'durable setup had no effect' simrun "${lost[@]}" -durable setup sh driver.sh
 echo '{"durable": ["setup"], "faults": "none"}' >durable.json
 answers 0 'setup: in simrun.json' '^files: a/1.log:1$' \
 	simrun -c durable.json "${lost[@]}" sh driver.sh 'simrun setup-complete'
-answers 0 'setup: a sweep says so' '^durable by -durable' simrun -seeds 1-2 -j 1 -durable setup true
+answers 0 'a sweep that passes names the rules' \
+	'^durable by -durable, which hides missing syncs: everything written before the end of set-up, write:\*.log$' \
+	simrun -seeds 1-2 -j 1 -durable setup -durable 'write:*.log' true
 answers 0 'setup: a hunt says so' '^durable by -durable' simrun hunt -runs 2 -j 1 -durable setup true
 
 losing() { # NAME FILE_SYSTEM SELECTORS FILES

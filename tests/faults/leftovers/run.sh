@@ -42,7 +42,7 @@ equal 'the failure has the node, the line and the count' \
 	"leak app client.c:$(line_of client.c leak) 4"
 says 'its cause names the line' "cause: +the connections were opened at client.c:$(line_of client.c leak), from"
 answers 1 'it replays' '^the same run as recorded' simrun replay seed-1
-exits 1 'it shrinks' simrun shrink -j 1 seed-1
+exits 1 'it shrinks' simrun shrink seed-1
 equal 'to three faults' "$(jq '.faults | length' .simrun/seed-1.shrunk/plan.json)" 3
 mkdir known
 exits 0 'it can be pinned' simrun pin .simrun/seed-1.shrunk known/leak.pin.json

@@ -107,6 +107,24 @@ sites_after_atomics() {
 		"$(jq -c '[.profile.sites[] | select(.after) | .place.kind] | unique' .simrun/seed-1/threads.json)" '["atomic"]'
 }
 
+service_output() {
+	local outage=(-fault 'crash:node=db,at=1500ms,downtime=6s') page
+	local test='for node in db api relay ledger; do SIMRUN_NODE=$node /usr/bin/python3 -S worker.py $node & done
+		sleep 12; [ "$(wc -l <starts)" = 1 ] || simrun fail "the ledger is wrong"'
+
+	cp "$top/tests/search/finds/worker.py" .
+	answers 1 'a single run shows an error before rarer lines' 'ledger \| ERROR dead-lettering' \
+		simrun -seed 1 "${outage[@]}" sh -c "$test"
+	equal '... and no more refused connections than fit beside it' "$(grep -c 'connection refused' "$out_file")" 2
+	answers 1 'so does a retest' 'ledger \| ERROR dead-lettering' simrun retest -runs 1 seed-1
+	answers 1 'and a hunt' 'ledger \| ERROR dead-lettering' "${hunt[@]}" -shrink 0 "${outage[@]}" sh -c "$test"
+	silent '... which hides the threads of nodes that are working' 'threads at the end'
+	page=$(sed -n 's/^  page: *//p' "$out_file")
+	says "the run's page has them" '<!--find-->.*threads at the end.*relay waits for' "$page"
+	capture simrun replay -messages all "${page%/*}"
+	says '... also after it is built again' '<!--find-->.*threads at the end.*relay waits for' "$page"
+}
+
 double_closes
 closed_by_another_thread
 blocked_threads
@@ -115,4 +133,5 @@ test_steps
 race_without_fault
 race_with_fault
 sites_after_atomics
+service_output
 done_testing
