@@ -87,8 +87,8 @@ void availability_text(const struct availability_totals *t, struct console_text 
 		buf_addf(&text, "-available %s held in %" PRIu64 " run%s", promise, t->tested,
 			 t->tested == 1 ? "" : "s");
 	if (json_count_at(t->longest, "ns") >= NS_PER_S) {
-		buf_addf(&text, "%sthe longest gap under one fault was %.1fs (%s of ", text.len ? "; " : "",
-			 seconds_at(t->longest, "ns"), json_text_at(t->longest, "kind"));
+		buf_addf(&text, "%sthe longest time without a write under one fault was %.1fs (%s of ",
+			 text.len ? "; " : "", seconds_at(t->longest, "ns"), json_text_at(t->longest, "kind"));
 		add_names(json_object_get(t->longest, "nodes"), &text);
 		buf_addc(&text, ')');
 	}

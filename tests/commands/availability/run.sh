@@ -102,7 +102,7 @@ EOF
 }
 
 passes() {
-	answers 0 'without the option, a pass gives the longest gap' '^writes: +the longest gap under one fault was [1-4][0-9]\.[0-9]s \(pause of n1\)' \
+	answers 0 'without the option, a pass gives the longest stoppage' '^writes: +the longest time without a write under one fault was [1-4][0-9]\.[0-9]s \(pause of n1\)' \
 		./under "$paused" primary
 	silent 'and no advice for a cluster without failover' '-available'
 	answers 0 'a cluster that survives a pause but not a stuck disk gets that advice' '^note: .*n1.* disk-slow; .*-available 30s' \

@@ -3,7 +3,8 @@
 # directory. The suite supplies the programs and the RUN that a command names, and cuts its budget.
 # A row without a test fails.
 # run.sh [REGEX]: only the commands that match; "README" selects the checks of README.md.
-# WHOLE=1 adds the hunt of the README's cluster, which takes a minute of all CPUs, and its find, which builds etcd.
+# WHOLE=1 adds the hunt of the README's cluster, which takes a minute of all CPUs, and the find of
+# examples/systems/README.md, which builds etcd.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -42,7 +43,7 @@ first_hunt() {
 	says 'README: that hunt had power losses' 'power loss discarded file operations: [1-9]' .simrun/passed.html
 }
 
-# Runs the two commands that examples/systems/README.md gives for the README's find in etcd. Each line that the README
+# Runs the two commands that examples/systems/README.md gives for its find in etcd. Each line that the page
 # shows must be in their output, apart from its numbers, which depend on the host.
 readme_find() {
 	local numbers='s/[0-9a-f]{16}|[0-9]+(\.[0-9]+)?/N/g' time_limit=1800 status shown
@@ -54,9 +55,9 @@ readme_find() {
 	rm -rf .simrun/stale-db.*
 	answers 1 'README: the pin of etcd fails' 'fails in the same way' bash -c "$(grep '^    simrun retest ' ../README.md)"
 	capture bash -c "$(grep '^    simrun shrink ' ../README.md)"
-	shown=$(code_block README.md console | grep -vxF '...' | sed -E "$numbers")
-	empty 'README: the find has the lines that the README shows' \
-		"$(grep -vxFf <(sed -E "s/^FAIL seed .* real /FAIL ... /; $numbers" "$out_file") <<<"${shown:-the README shows no find}")"
+	shown=$(code_block examples/systems/README.md console | grep -vxF '...' | sed -E "$numbers")
+	empty 'README: the find has the lines that its page shows' \
+		"$(grep -vxFf <(sed -E "s/^FAIL seed .* real /FAIL ... /; $numbers" "$out_file") <<<"${shown:-the page shows no find}")"
 }
 
 # Counts the rows of examples/systems/bugs-found.md that end with a pin file. A find was known before if its column
@@ -75,6 +76,15 @@ readme_counts() {
 	says_text 'README: the number of pinned finds' "[$all pinned finds]" "$top/README.md"
 	says_text 'README: those that need -disk posix' " $posix need \`-disk posix\`" "$top/README.md"
 	says_text 'README: those that were known before' " $known were known before" "$top/README.md"
+}
+
+# The README's first example is an excerpt of the guide that tests/commands/tutorial/ runs.
+readme_example() {
+	local shown
+	shown=$(code_block README.md console | grep -vxF '...')
+	empty 'README: the guide has each line of its first example' \
+		"$(grep -vxFf "$top/docs/guides/production-bug.md" <<<"${shown:-the README shows no find}")"
+	holds 'README: it has at most 1,200 words' "$(wc -w <"$top/README.md") <= 1200"
 }
 
 # Checks the commands of the table "Where to start". Most are also rows of the manual's table, which this suite runs.
@@ -294,6 +304,7 @@ if [[ README =~ ${1-.} ]]; then
 	have 'README: the first hunt' sqlite3 && first_hunt
 	have 'README: the cluster' redis-server && readme_cluster
 	readme_counts
+	readme_example
 	readme_table
 	[ -z "${WHOLE-}" ] || readme_find
 fi
