@@ -59,7 +59,7 @@ def failure_text(result: Json) -> str:
 
 def is_excused(result: Json) -> bool:
     """A hunt lists such a failure, and passes."""
-    return any(key.startswith("tolerated_") for key in result)
+    return any(key.startswith("tolerated_") or key == "out_of_retries" for key in result)
 
 
 def is_among(fault: Json, words: list[str]) -> bool:

@@ -15,11 +15,6 @@ static int set_accept(void *to, const char *names, struct err *e)
 	return gap_set_parse(&((struct merge_request *)to)->accepted_gaps, names, e);
 }
 
-static int ignore(void *to, const char *value, struct err *e)
-{
-	return 0;
-}
-
 static const struct option options[] = {
 	{"json", "FILE", 0, "write one JSON object per run; - is standard output",
 	 TEXT_IN(struct merge_request, json_path)},
@@ -31,7 +26,6 @@ static const struct option options[] = {
 	{"fault-counts", NULL, 0, "print a table of the injected faults", FLAG_IN(struct merge_request, fault_counts)},
 	{"accept", "GAP[,GAP]", 0, "pass although this was not tested; adds to the shards' own -accept",
 	 .set = set_accept},
-	{"strict", NULL, 0, "has no effect, because shards finish every costly run", .set = ignore},
 	OPTIONS_END,
 };
 

@@ -11,7 +11,6 @@ int cmd_shrink(int argc, char **argv)
 		{"runs", "N", 0, "make at most about this many runs, and up to 42 more\nto verify a sync",
 		 NUMBER_IN(struct run_options, max_runs, 1, UINT64_MAX)},
 		{"for", .help = "after this wall-clock time, make only the runs that\nname the cause"},
-		{"j", .help = "has no effect, because a shrink makes one run at a time"},
 		OPTIONS_END,
 	};
 	static const struct folder_command cmd = {

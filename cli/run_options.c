@@ -278,7 +278,7 @@ static const struct option options[] = {
 	{"shard", "K/N", FOR_RUN | FOR_HUNT, "run part K of N of the seeds, for simrun merge", .set = shard_set},
 	{"shard-dir", "DIR", FOR_RUN | FOR_HUNT, "where shards write their results; default: below " SHARDS_DIR,
 	 NAME_IN(OPTS, shard.dir, "a directory name")},
-	{"j", "N", FOR_ALL & ~FOR_REPLAY, "number of parallel runs, each on its own CPU",
+	{"j", "N", FOR_ALL & ~(FOR_REPLAY | FOR_SHRINK), "number of parallel runs, each on its own CPU",
 	 NUMBER_IN(OPTS, jobs, 1, JOBS_MAX), .given = offsetof(OPTS, jobs_given)},
 	{"until-fail", NULL, FOR_NEW | FOR_RETEST,
 	 "stop at the first run that does not pass; without -seeds,\ntry seeds from 1 upwards",

@@ -324,7 +324,7 @@ static void set_verdict_facts(json_t *j, const struct run_result *r)
 	if (r->missing_retry)
 		json_object_set_new(j, "missing_retry", json_true());
 	if (r->out_of_retries)
-		json_object_set_new(j, "tolerated_giving_up", json_true());
+		json_object_set_new(j, "out_of_retries", json_true());
 	if (r->cls == CLASS_PASS && *r->no_evidence)
 		json_object_set_new(j, "no_evidence", json_string(r->no_evidence));
 	set_gaps(j, &r->gaps);
@@ -427,7 +427,7 @@ bool result_verdict_from_json(const json_t *j, struct run_result *r)
 		r->unnamed_stop = json_is_true(json_object_get(j, "unnamed_stop"));
 		r->asserted_stop = json_is_true(json_object_get(j, "asserted_stop"));
 		r->missing_retry = json_is_true(json_object_get(j, "missing_retry"));
-		r->out_of_retries = cls == CLASS_INCONCLUSIVE && json_is_true(json_object_get(j, "tolerated_giving_up"));
+		r->out_of_retries = cls == CLASS_INCONCLUSIVE && json_is_true(json_object_get(j, "out_of_retries"));
 		r->inconclusive = cls == CLASS_PASS && json_is_true(json_object_get(j, "inconclusive"));
 		r->ended_early = cls == CLASS_PASS && json_is_true(json_object_get(j, "ended_early"));
 		snprintf(r->no_evidence, sizeof r->no_evidence, "%s", no_evidence ? no_evidence : "");

@@ -161,7 +161,7 @@ static json_t *load_stored(const char *dir, const char *name)
 /* A failure as its run directory has it: the run's object describes the run before shrinking. */
 static json_t *stored_failure(json_t *run, const char *dir)
 {
-	static const char *const of_run[] = {"run_folder", "run", "retest", "neighbour", "same_failure", "tolerated_giving_up"};
+	static const char *const of_run[] = {"run_folder", "run", "retest", "neighbour", "same_failure", "out_of_retries"};
 	static const char *const of_result[] = {"verdict", "class", "node", "message", "last_line", "symptoms", "seed",
 						"determinism_hash", "vary"};
 	json_t *j = json_object(), *result = stored_load(AT_FDCWD, dir, STORED_RESULT), *plan = load_stored(dir, "plan.json");

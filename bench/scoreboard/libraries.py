@@ -142,7 +142,7 @@ def read_libraries(parent: Path) -> Iterator[Library]:
 
 def shrink(simrun: Path, bug: Bug, folder: str, cap: float) -> tuple[bool, float]:
     """Returns whether FOLDER.shrunk is finished, and the CPU time or the cost."""
-    command = ["env", "--default-signal=INT", str(simrun), "shrink", "-q", "-j", "1", folder]
+    command = ["env", "--default-signal=INT", str(simrun), "shrink", "-q", folder]
     work, silent = bug.directory, subprocess.DEVNULL
     with start_measured(command, bug.is_metered, cwd=work, stdout=silent, stderr=silent) as (process, meter):
         try:

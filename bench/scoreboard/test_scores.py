@@ -160,7 +160,7 @@ def controls(work):
     progress.add({"run": 1, "verdict": "pass", "class": "pass"})
     progress.cost.stored_at[".simrun/hunt-1-2"] = 1
     yield "a stored failure awaits its verdict", progress.awaits_verdict(), True
-    progress.add(failed | {"tolerated_giving_up": True})
+    progress.add(failed | {"out_of_retries": True})
     yield "until the hunt prints it", progress.awaits_verdict(), False
     yield "an excused run fails no control", score_control(progress.cost, 2).outcome, "passed"
     progress.add(failed | {"run": 3})

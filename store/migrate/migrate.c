@@ -208,6 +208,13 @@ static void add_violation(json_t *result)
 					      (json_int_t)json_count_at(result, "history_fails_ns"), "operations"));
 }
 
+/* Renames "tolerated_giving_up" in a result. 0.9.0 wrote that key with today's format number. */
+static void rename_giving_up(json_t *result)
+{
+	json_object_set(result, "out_of_retries", json_object_get(result, "tolerated_giving_up"));
+	json_object_del(result, "tolerated_giving_up");
+}
+
 static int migrate_result(json_t *result, struct err *e)
 {
 	add_violation(result);
@@ -338,10 +345,9 @@ static void migrate_giving_up(json_t *line)
 		json_object_del(line, name);
 		json_object_del(result, of_failure[i]);
 	}
-	json_object_update_new(result,
-			       json_pack("{s:s, s:s, s:o, s:b}", "verdict", verdict_name(res.cls), "class",
-					 verdict_class_name(res.cls), "message",
-					 json_bytes(res.message, strlen(res.message)), "tolerated_giving_up", 1));
+	json_object_update_new(result, json_pack("{s:s, s:s, s:o, s:b}", "verdict", verdict_name(res.cls), "class",
+						 verdict_class_name(res.cls), "message",
+						 json_bytes(res.message, strlen(res.message)), "out_of_retries", 1));
 	json_object_set_new(line, "res.message", json_exact(res.message));
 	json_object_set_new(line, "res.hints", json_exact(res.hints.data));
 	run_result_clear(&res);
@@ -378,6 +384,7 @@ static void migrate_journal_run(json_t *line, bool is_of_hunt)
 /* A line without a header is converted too. That changes nothing in one of today's form. */
 void migrate_journal_line(json_t *line, const json_t *header, const json_t *end)
 {
+	rename_giving_up(json_object_get(line, "result"));
 	if (json_integer_value(json_object_get(header, "format")) == STORED_FORMAT)
 		return;
 	if (json_object_get(line, "result"))
@@ -436,5 +443,7 @@ int migrate(enum stored_kind kind, json_t *j, struct err *e)
 	if (!is_current && kinds[kind].convert && kinds[kind].convert(j, e) < 0)
 		return -1;
 	complete_anomalies(kind, j);
+	if (kind == STORED_RESULT)
+		rename_giving_up(j);
 	return 0;
 }

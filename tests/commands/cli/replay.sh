@@ -70,7 +70,7 @@ shrink() { # STATUS WHAT ARGS...
 	got=$?
 	if [ "$got" = "$want" ]; then ok "$what: exit status $want"; else not_ok "$what: exit status $want" "got $got: $(tail -n 30 out)"; fi
 }
-shrink 1 'shrink' -v -j 2 seed-9
+shrink 1 'shrink' -v seed-9
 says 'shrink: what it needs' '^seed 9 fails with 1 of its 5 faults and 7 of 50 operations \([0-9]+ runs\)$'
 says 'shrink: the fault' '^  ([a-z]+:)? +crash:id=[^ ]*node=n2,[^ ]*at=[0-9]ms$'
 says 'shrink: the order of threads does not matter' '^  ([a-z]+:)? +independent of thread order: also fails with -sched fifo and [48] random schedules$'

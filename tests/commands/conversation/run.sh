@@ -51,18 +51,18 @@ finds() {
 	silent 'and neither the caller of simrun fail nor a dependency' 'in watch |shop waits for'
 
 	exits 1 'a long conversation' simrun -seed 3 -fault pause:node=shop,at=1.5s,for=1s sh -c "$server $shop chat"
-	exits 1 'is shrunk' simrun shrink -j 1 -runs 2 seed-3
+	exits 1 'is shrunk' simrun shrink -runs 2 seed-3
 	clean 'it keeps the messages at its early fault and at its end' "$(said 'GET /[0-9]+  \[read at 2\.5' 'GET /5999' 2>&1)"
 	says 'and says what it drops' 'events are not kept' .simrun/seed-3.shrunk/conversation.jsonl
 
 	exits 1 'a crash' simrun -seed 4 -fault crash:node=shop,at=1s bash -c "$server cat </dev/tcp/127.0.0.1/8000; : </dev/tcp/127.0.0.1/8000; exit 1"
-	capture simrun shrink -j 1 -runs 2 seed-4
+	capture simrun shrink -runs 2 seed-4
 	says 'a refusal comes from the node that had the port' 'shop -> driver .*refuses'
 	says 'a crash precedes the close that it causes' 'shop -> driver .*closes' "$(grep -A1 '== fault: crash on shop$' "$out_file" >after; echo after)"
 
 	exits 1 'a lost file' simrun -seed 5 -fault power:node=db,at=3s,policy=all-lost sh -c \
 		"$server SIMRUN_NODE=db sh -c '[ -e /tmp/up ] || echo x >data; sleep 99' & $shop pay; : >/tmp/up; sleep 5; test -s data"
-	answers 1 'is explained by the disk' 'sync' simrun shrink -j 1 seed-5
+	answers 1 'is explained by the disk' 'sync' simrun shrink seed-5
 	silent 'and gets no messages' 'messages:|threads at'
 
 	echo '{"duration": "1s", "liveness": {"within": "1s"}, "workload": [{"name": "w", "cmd": ["python3", "-IS", "'"$here"'/shop.py", "serve"]}]}' >late.json

@@ -234,7 +234,7 @@ recorded() {
 	answers 0 'a hunt has a run that gave up' "$gave_up" "${hunt[@]}" -runs 12 -shrink 0 -faults pause -html hunt.html "${test[@]}"
 	command=$(sed -nE 's/.*gave up after its retries, in [0-9]+ runs?: <code>([^<]*)<.*/\1/p' hunt.html | head -n 1)
 	capture simrun replay -json replay.json "${command##* }"
-	equal 'its replay has no verdict either' "$? $(jq -c 'select(.verdict) | [.verdict, .tolerated_giving_up]' replay.json)" \
+	equal 'its replay has no verdict either' "$? $(jq -c 'select(.verdict) | [.verdict, .out_of_retries]' replay.json)" \
 		'2 ["inconclusive",true]'
 	jq '.config.faults.plan' "${command##* }/run.json" >plan.json
 	says 'its plan has the mark' may_exhaust_client plan.json

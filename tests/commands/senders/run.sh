@@ -93,7 +93,7 @@ comparison() {
 	silent 'but no error that also occurs without faults' USUAL
 	dir=$(sed -n 's/^reproduce: simrun replay //p' "$out_file")
 	answers 1 'a replay keeps the comparison' '\[this error occurs only with faults\]' simrun replay -messages all "$dir"
-	answers 1 'shrink compares too' '\[this error occurs only with faults\]' simrun shrink -j 1 -runs 3 "$dir"
+	answers 1 'shrink compares too' '\[this error occurs only with faults\]' simrun shrink -runs 3 "$dir"
 
 	rm -r .simrun
 	simrun hunt -j 1 -for 5m -shrink 0 -dependency redis -fault late-message:data=PING,for=3s \

@@ -175,7 +175,7 @@ equal 'a small budget: nor does cause.json' "$(cause '[.proved, .remedy]')" '[fa
 # shrink_of NAME OPTION...
 shrink_of() {
 	capture simrun -q -sched fifo -disk posix "${@:2}"
-	exits 1 "$1: shrink" simrun shrink -q -j 1 -runs 24 seed-1
+	exits 1 "$1: shrink" simrun shrink -q -runs 24 seed-1
 }
 at_nice=power:node=db,downtime=1ms,call=getpriority # which nice calls
 
@@ -223,7 +223,7 @@ SIMRUN_NODE=db sh -c '[ -e done ] || { echo x >>log1; echo x >>log2; echo; sleep
 [ -s log1 ]
 END
 capture simrun -q -sched fifo -disk posix -durable write:./log2 -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh earlier.sh
-answers 1 'a small budget: the tried file systems are named' 'reproduced on simulated ext4' simrun shrink -q -j 1 -runs 10 seed-1
+answers 1 'a small budget: the tried file systems are named' 'reproduced on simulated ext4' simrun shrink -q -runs 10 seed-1
 silent 'a small budget: nothing is claimed of the others' 'does not cause it'
 
 cat >other.sh <<'END'
@@ -275,7 +275,7 @@ END
 series=(-fault 'power:node=db,downtime=1ms,moment=at-change,output=start,when=1..2' sh points.sh)
 capture simrun -v -sched fifo -disk posix "${series[@]}" none
 capture simrun -q -sched fifo -disk posix "${series[@]}" "$(sed -n 's/.*| points //p' "$out_file" | head -n 1)"
-answers 1 'random points: no sync helps' '^  scope:  an fsync would not fix it: ' simrun shrink -q -j 1 -runs 40 seed-1
+answers 1 'random points: no sync helps' '^  scope:  an fsync would not fix it: ' simrun shrink -q -runs 40 seed-1
 cause_says 'random points: one crash is not enough' '^needs no lost operation'
 silent 'random points: they become times' 'at its next change'
 
@@ -287,11 +287,11 @@ SIMRUN_NODE=db sh -c '[ ! -s table ] || exit 0; rm -f other; echo xxxxxxxx >>tab
 [ -z "$(tr -d 'x\n\0' <table)" ]
 END
 capture simrun -q -seed 14 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
-answers 1 'garbage before a sync: no sync helps' '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 24 seed-14
+answers 1 'garbage before a sync: no sync helps' '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -runs 24 seed-14
 silent 'garbage before a sync: none is recommended' '  fsync |may help'
 sed -i '$s/$/ || [ ! -e other ]/' synced.sh
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
-answers 1 'garbage and another loss: a sync of that may help' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
+answers 1 'garbage and another loss: a sync of that may help' 'a sync of another lost one may help' simrun shrink -q -runs 24 seed-19
 cat >segments.sh <<'END'
 : >t1
 : >t2
@@ -299,7 +299,7 @@ SIMRUN_NODE=db sh -c '[ ! -s t2 ] || exit 0; echo y >>t1; echo xxxxxxxx >>t2; sy
 [ -z "$(tr -d 'x\n\0' <t2)" ] || [ -s t1 ]
 END
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh segments.sh
-answers 1 'garbage and a loss of the same class: likewise' 'a sync of another lost one may help' simrun shrink -q -j 1 -runs 24 seed-19
+answers 1 'garbage and a loss of the same class: likewise' 'a sync of another lost one may help' simrun shrink -q -runs 24 seed-19
 
 # Like LevelDB with its manifest, the program syncs the directory first. On ext4, that makes the file's new size durable.
 cat >sized.sh <<'END'
@@ -308,7 +308,7 @@ SIMRUN_NODE=db sh -c '[ ! -e manifest ] || exit 0; echo first >manifest; sync ma
 [ ! -e manifest ] || tr -d '\0' <manifest | cmp -s - manifest
 END
 capture simrun -q -sched fifo -disk ext4 -fault power:node=db,downtime=1ms,call=fdatasync,when=1,policy=all-lost sh sized.sh
-answers 1 'zeros before a sync: no sync helps' '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 24 seed-1
+answers 1 'zeros before a sync: no sync helps' '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -runs 24 seed-1
 silent 'zeros before a sync: none is recommended' '  fsync '
 
 # Two overwrites are torn. The one that matters lacks a middle page, and has not changed its last.
@@ -321,7 +321,7 @@ cmp -s old-block live || cmp -s new-block live
 END
 for seed in 6 12; do
 	capture simrun -q -seed $seed -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh blocks.sh
-	answers 1 "torn overwrites, seed $seed: no sync helps" '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -j 1 -runs 30 seed-$seed
+	answers 1 "torn overwrites, seed $seed: no sync helps" '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -runs 30 seed-$seed
 	silent "torn overwrites, seed $seed: neither a sync nor the harmless write is named" '  fsync |of .spare'
 done
 
@@ -333,7 +333,7 @@ simrun workload register -model register -clients 1 -keys 1 -rate 10 -for 1s -mi
 	-read '[ ! -e broken ] && touch v$KEY && cat v$KEY' -write '[ ! -e broken ] && echo $VALUE >v$KEY'
 END
 capture simrun -q -sched fifo -disk posix -fault power:node=db,at=20ms,downtime=1ms,policy=all-lost sh idle.sh
-answers 1 'a shrunk load: the sync is named' '^  fix: +fsync the directory' simrun shrink -q -j 1 -runs 40 seed-1
+answers 1 'a shrunk load: the sync is named' '^  fix: +fsync the directory' simrun shrink -q -runs 40 seed-1
 says 'a shrunk load: no pass is claimed' 'partly verified: the run does not fail .*, but has too few operations to pass'
 equal 'a shrunk load: a hunt can avoid the find' "$(cause '[(.remedy.durable | length), .proved]')" '[1,false]'
 

@@ -42,7 +42,7 @@ done
 answers 1 'a random power loss leaves zeros' 'the file is damaged' \
 	simrun -j 1 -seeds 1-60 -until-fail -fault power:node=db,at=1s,policy=ext4-ordered sh driver.sh old "$replace"
 disk=posix leaves 'posix leaves an empty file' '0 0' at=1s,lose=write:new old "$replace"
-answers 1 'its explanation includes ext4' 'reproduced on simulated ext4' simrun shrink -q -j 1 seed-1
+answers 1 'its explanation includes ext4' 'reproduced on simulated ext4' simrun shrink -q seed-1
 says 'and names the sync' 'fsync .new. before the rename'
 
 # The budget ends before lose= has replaced all three policies. A random state of ext4 seldom has zeros.
@@ -58,7 +58,7 @@ faults=()
 for n in a b c; do faults+=(-fault "power:node=$n,at=1s,policy=posix-random"); done
 rm -r .simrun
 capture simrun -seed 1 -disk posix "${faults[@]}" sh three.sh
-answers 1 'so does that of a shrink with a small budget' 'reproduced on simulated ext4' simrun shrink -q -j 1 -runs 12 seed-1
+answers 1 'so does that of a shrink with a small budget' 'reproduced on simulated ext4' simrun shrink -q -runs 12 seed-1
 
 # The same loss is harmless on ext4, where the file ends at a page. Zeros in its last page are not.
 head -c 2000 pages >record
@@ -71,11 +71,11 @@ wait
 END
 torn=(simrun -sched fifo -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lose=tail:log' sh short.sh)
 capture "${torn[@]}" 'cmp record log'
-answers 1 'a torn write is tried with zeros' 'reproduced on simulated ext4' simrun shrink -q -j 1 seed-1
-for runs in 6 10 14 18; do simrun shrink -q -j 1 -runs $runs seed-1; done >"$out_file" 2>&1
+answers 1 'a torn write is tried with zeros' 'reproduced on simulated ext4' simrun shrink -q seed-1
+for runs in 6 10 14 18; do simrun shrink -q -runs $runs seed-1; done >"$out_file" 2>&1
 silent 'no budget rules out ext4 without that' 'not cause it on ext4|add -disk ext4'
 capture "${torn[@]}" 'wc -c <log | grep -qx 2000'
-answers 1 'if zeros are harmless, it needs posix' 'no more than POSIX; this power loss does not cause it on ext4' simrun shrink -q -j 1 seed-1
+answers 1 'if zeros are harmless, it needs posix' 'no more than POSIX; this power loss does not cause it on ext4' simrun shrink -q seed-1
 
 capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
 drop_behaviours .simrun/seed-1 EXT4_ZEROS

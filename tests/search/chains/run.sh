@@ -22,7 +22,7 @@ answers 1 'an undone read has its own symptom' 'a read was undone: key .*no ackn
 	"${sweep[@]}" "${undoing[@]}" ./test.sh
 says 'the report names the option' 'add -undone-reads accept'
 seed=$(sed -nE 's/^FAIL seed ([0-9]+).*/\1/p' "$out_file")
-capture simrun shrink -j 1 -runs 1 "seed-$seed"
+capture simrun shrink -runs 1 "seed-$seed"
 equal 'its find names the option once' "$(grep -c 'add -undone-reads accept' "$out_file")" 1
 capture simrun pin "seed-$seed" undone.pin.json
 cp test.sh whole.sh && sed -i 's/-for 3s/& -min-ops 1000 -undone-reads accept/' test.sh
@@ -46,7 +46,7 @@ answers 1 'a chain loses acknowledged writes' '^FAIL .*linearizability' "${sweep
 	-fault power-at-sync:at=1s,syncs=12,crashes=100% "${wide[@]}" -rate 100
 seed=$(sed -nE 's/^FAIL seed ([0-9]+).*/\1/p' "$out_file")
 holds 'it has many faults' "$(jq '.faults | length' ".simrun/seed-$seed/plan.json") > 4"
-capture simrun shrink -j 1 -runs 20 "seed-$seed"
+capture simrun shrink -runs 20 "seed-$seed"
 equal '20 runs leave the crash and the power loss' \
 	"$(jq -r '[.faults[].kind] | join(" ")' ".simrun/seed-$seed.shrunk/plan.json")" 'crash power'
 says 'they name the recovery' 'fix: +after the restart, fsync .MANIFEST'

@@ -14,7 +14,7 @@ gcc -g -pthread -DEXPIRES="$expires" -o stamps "$source"
 explains() { # NAME REGEX MODE COMMAND...
 	rm -rf .simrun
 	capture simrun -q -j 1 -seeds 1-200 -until-fail -ticks "${@:3}"
-	answers 1 "$1" "$2" simrun shrink -j 1 .simrun/seed-*
+	answers 1 "$1" "$2" simrun shrink .simrun/seed-*
 }
 
 ticks() {

@@ -40,7 +40,7 @@ explore_recovery() {
 	again=$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)
 	says 'and counts those runs' '^[1-9][0-9]* further runs were aimed at a recovery$'
 	answers 1 'and its command has both faults' 'the header is gone' sh -c "$again"
-	answers 1 'which are both needed' '^  ([a-z]+:)? +needs 2 faults:$' simrun shrink -j 1 seed-1
+	answers 1 'which are both needed' '^  ([a-z]+:)? +needs 2 faults:$' simrun shrink seed-1
 }
 
 explore_all() {

@@ -19,11 +19,11 @@ stuck() {
 	silent 'and neither an idle one nor the dependency' 'await_work|sink waits'
 	says 'the debugger gets its node' '^  debug:  simrun replay -gdb sender '
 	capture "${run[@]}" "${leave[@]}" ./bare
-	answers 1 'without any symbol it has offsets' '^    sender waits .*, in bare\+0x[0-9a-f]+, from bare\+' simrun shrink -j 1 -runs 3 seed-1
+	answers 1 'without any symbol it has offsets' '^    sender waits .*, in bare\+0x[0-9a-f]+, from bare\+' simrun shrink -runs 3 seed-1
 	clean 'shrink has the form of a find, and the lines for scripts' \
 		"$(said '^  debug: ' '^  keep: ' '^FAIL seed 1 ' '^run folder: ' '^reproduce: ' '^determinism hash ')"
 	equal 'and names the failure once' "$(grep -c 'it stays' "$out_file")" 1
-	answers 1 'with -v it has the trace' '^trace:' simrun shrink -v -j 1 -runs 2 seed-1
+	answers 1 'with -v it has the trace' '^trace:' simrun shrink -v -runs 2 seed-1
 	answers 1 'a daemon without messages has its worker too' '^    db waits .*, in await_work ' \
 		"${hunt[@]}" -runs 1 sh -c 'SIMRUN_NODE=db ./daemon stay & sleep 9; simrun fail "it stays"'
 

@@ -12,7 +12,7 @@ hunt=(simrun hunt -j 1 -seed 1)
 shrinks() { # NAME PLAN FAULT SCRIPT MODE
 	rm -rf .simrun
 	capture simrun -seed 1 -fault "$3" sh "${@:4}"
-	capture simrun shrink -j "${jobs:-1}" -runs 30 seed-1
+	capture simrun shrink -runs 30 seed-1
 	equal "$1" "$(jq -r '.faults[] | [.kind, .call, .path, .when, .p, .for, .at] | map(values) | join(" ")' .simrun/seed-1.shrunk/plan.json)" "$2"
 }
 
@@ -21,15 +21,15 @@ shrinks 'random errors become one' 'disk-error write [0-9]*.table 1' $random tes
 says 'the find names its file' '^  ([a-z]+:)? +db: the 1st write to 000004.table fails with EIO$'
 says 'and its frames' '^ +called at put_row \(errors.c:[0-9]+\), from main '
 # Without then=continue, the quiet period would restart the node after an earlier error.
-jobs=2 shrinks 'with two jobs, and after a quiet period' 'disk-error write [0-9]*.table 1' $random,then=continue quiet.sh drops
+shrinks 'also after a quiet period' 'disk-error write [0-9]*.table 1' $random,then=continue quiet.sh drops
 echo 'SIMRUN_NODE=db sh -c "simrun quiet 1s; echo >>log; sleep 2; echo >>log || simrun fail lost"' >counts.sh
 capture simrun -seed 2 -fault disk-error:node=db,call=write,path=log,when=1 sh counts.sh
-capture simrun shrink -j 1 -runs 10 seed-2
+capture simrun shrink -runs 10 seed-2
 says 'the find counts the syscalls of a quiet period' 'the 2nd write to log fails'
 says 'and says that its fault does not' 'for a fault it is the 1st, because'
 echo 'SIMRUN_NODE=db sh -c "sleep 2; echo >/tmp/woke" & sleep 5; test -e /tmp/woke; s=$?; simrun quiet 1s; sleep 1; exit $s' >early.sh
 capture simrun -seed 3 -fault pause:node=db,at=1s,for=75s sh early.sh
-capture simrun shrink -j 1 -runs 1 seed-3
+capture simrun shrink -runs 1 seed-3
 says 'a find says that a quiet period has ended its fault' 'the pause fault ends early, at 5'
 shrinks 'retries need several' 'disk-error write [0-9]*.table 1..3' disk-error:node=db,at=550ms,for=300ms test.sh retries
 shrinks 'a torn row needs a short write and an error' 'disk-full write [0-9]*.table 1..2' disk-full:node=db,at=550ms,free=43 test.sh tears
@@ -62,7 +62,7 @@ answers 1 'frames beyond a function without a name' 'at libown.so\+0x[0-9a-f]+, 
 touch wal request
 power=power:node=db,downtime=1ms,policy=all-lost
 capture simrun -fault crash:node=db,call=fdatasync,when=1,downtime=1ms -fault $power,at=1s sh -c '[ "$(SIMRUN_NODE=db ./store recovers)" != 10 ]'
-answers 1 'a crash before the sync' '^  fix: +after the restart, fsync .wal.$' simrun shrink -j 1 -runs 30 seed-1
+answers 1 'a crash before the sync' '^  fix: +after the restart, fsync .wal.$' simrun shrink -runs 30 seed-1
 says 'recovery lacks it' 'db crashed before it had synced that'
 echo 'trap "echo x >wal; exit 0" TERM; [ -e began ] && [ ! -s wal ] && simrun fail lost; : >began; sync; sleep 9 & wait' >closes.sh
 capture simrun -fault stop:id=stop,node=db,at=1s -fault $power,end-of=stop sh -c 'SIMRUN_NODE=db sh closes.sh & sleep 4'

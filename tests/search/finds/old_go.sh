@@ -11,7 +11,7 @@ check_stack() { # NAME ETCD
 	exits 1 "$1: the run fails" simrun -seed 1 -q -panics fail \
 		-fault 'disk-error:node=db,call=openat,path=db.tmp.*,when=1,scope=data' \
 		sh -c "SIMRUN_NODE=db $2 --data-dir data & sleep 2; $prefix/bin/etcdctl defrag; $prefix/bin/etcdctl put a b; sleep 1"
-	exits 1 "$1: it is shrunk" simrun shrink -j 1 seed-1
+	exits 1 "$1: it is shrunk" simrun shrink seed-1
 	equal "$1: the innermost own frame is the caller in etcd" \
 		"$(jq -r "$own | first | .function | split(\"/\") | last" .simrun/seed-1.shrunk/cause.json)" 'backend.(*backend).defrag'
 }

@@ -28,7 +28,7 @@ tests_of_one_run() {
 	says "it has the failed test's request" 'driver -> db .*GET order 1'
 	silent 'and nothing of a later test' 'a complaint|GET later'
 	pin_find all/bug.json
-	exits 1 'it is shrunk again' simrun shrink -j 1 -runs 1 "$(find_dir)"
+	exits 1 'it is shrunk again' simrun shrink -runs 1 "$(find_dir)"
 	pin_find shrunk.json
 	equal 'and keeps the other test' "$(jq -c .failure.other_tests shrunk.json)" "$(jq -c .failure.other_tests all/bug.json)"
 	answers 0 'its pin accepts both tests' '^known, in 1 run' "${crash[@]}" -known all sh -c "$server $app suite"
@@ -48,7 +48,7 @@ connections() {
 		says 'the sentence quotes the request, masked' \
 			'^  faults: 1 had an effect: when driver sends "price of 2 password=\*\*\*.." to db at 3\.'
 		exits 1 'a client that closes' simrun -fault "$kind,data=price.*of,when=3" sh -c "$server $app pool"
-		answers 1 'is shrunk' 'sends "price of' simrun shrink -j 1 -runs 1 seed-1
+		answers 1 'is shrunk' 'sends "price of' simrun shrink -runs 1 seed-1
 		silent 'and leaves nothing behind' 'left behind'
 	done
 

@@ -74,7 +74,7 @@ pool_requests() {
 	capture simrun -sched fifo -trace calls:calls.jsonl node order.js
 	capture simrun -sched fifo -switch "$(jq -r 'select(.call // "" | contains("apples.txt")) |
 		"at=step,thread=\(.tid),from=\(.t)ns,hold=5ms"' calls.jsonl)" node order.js
-	answers 1 "a race in Node's pool" 'failing run, the [a-z0-9]+ of pears.txt comes first' simrun shrink -j 1 seed-1
+	answers 1 "a race in Node's pool" 'failing run, the [a-z0-9]+ of pears.txt comes first' simrun shrink seed-1
 	says 'has both requests' 'passing run, the statx? of apples.txt comes first'
 	silent 'and no thread of the pool' 'thread [0-9]'
 }

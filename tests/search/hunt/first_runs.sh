@@ -61,9 +61,9 @@ sleep 2
 grep -q one log || { [ "$1" = torn ] && [ ! -s log ]; }
 END
 capture simrun -seed 2 -disk ext4 -fault 'power:node=db,at=1s,downtime=1ms,lose=write:*' sh record.sh lost
-answers 1 'a short shrink of lose=write:* names the write' 'write of 3003 bytes .* of .log.' simrun shrink -j 1 -runs 3 seed-2
+answers 1 'a short shrink of lose=write:* names the write' 'write of 3003 bytes .* of .log.' simrun shrink -runs 3 seed-2
 capture simrun -seed 3 -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lose=head:*' sh record.sh torn
-answers 1 'a shrink of lose=head:* says what is left' 'of .log. was torn \(only its end survived\)$' simrun shrink -j 1 seed-3
+answers 1 'a shrink of lose=head:* says what is left' 'of .log. was torn \(only its end survived\)$' simrun shrink seed-3
 says 'and recommends no sync' 'no sync helps'
 
 # Set-up takes 1 to 8 s, and little of the cost, so most runs have their own.
@@ -85,7 +85,7 @@ SIMRUN_NODE=client ./shop talk PING | grep -q 'after 0' || [ "$1" = anything ] |
 END
 exits 1 'two faults that follow set-up' simrun -c setup.json -fault pause:node=db,event=setup_complete,lag=876ms,for=5s \
 	-fault clock-jump:node=db,event=setup_complete,lag=300ms,by=1s sh late.sh checked
-answers 1 'shrink to one' '(cause|fault):  db is paused .* the end of set-up' simrun shrink -j 1 seed-1
+answers 1 'shrink to one' '(cause|fault):  db is paused .* the end of set-up' simrun shrink seed-1
 exits 0 'which is pinned' simrun pin seed-1 late.pin.json
 says 'with its trigger' setup_complete late.pin.json
 
@@ -107,7 +107,7 @@ for snapshots in off stats; do
 	rm -r .simrun
 	capture simrun -c setup.json -fault pause:node=db,event=setup_complete,lag=987654us,for=2s sh -c \
 		'dd if=/dev/zero of=f bs=1 count=1500; . ./late.sh' sh checked
-	capture simrun shrink -j 1 -snapshots $snapshots seed-1
+	capture simrun shrink -snapshots $snapshots seed-1
 	jq -r .determinism_hash .simrun/*/result.json >$snapshots.hashes
 done
 says 'a branch can change such a fault' 'snapshots: [1-9][0-9]* of .* 0 runs repeated'

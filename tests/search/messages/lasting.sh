@@ -62,7 +62,7 @@ retries() {
 	answers 1 'an added kind still lasts' 'a failed order was charged' ./hunt "$bug" -faults +lost-message,+late-message,+error-reply
 	answers 0 'a client that only gives up is listed' 'gave up after its retries' ./hunt './till 40' -runs 40 -fault-counts
 	says 'and counted apart' ' 0 failed, [0-9]+ gave up in '
-	says 'also in JSON' '"tolerated_giving_up":true' runs.json
+	says 'also in JSON' '"out_of_retries":true' runs.json
 	answers 1 'a test that polls a worker in vain is a find' 'add -faults lasts=once' \
 		./hunt "$worker './till 999; : >paid; sleep 999' & ./till 70 'GET /paid'"
 	answers 0 'one that ends at errors that differ is listed' 'gave up after its retries' ./hunt "$worker './till 999; : >receipt; sleep 999' & ./till 70 'GET /receipt'"
@@ -168,7 +168,7 @@ costly_failures() {
 		answers 0 "$option finishes every costly run" "$(all_pass 3)" ./hunt "$slow; }" "${options[@]}" $option
 		equal 'and still postpones one' "$(jq -sc 'map(.run // empty)' runs.json)" '[1,3,2]'
 	done
-	answers 0 'the merge has them all' "$(all_pass 3)" simrun merge -strict
+	answers 0 'the merge has them all' "$(all_pass 3)" simrun merge
 	answers 1 'a postponed run can fail the hunt' '^failure.*livelock' ./hunt "$slow; simrun fail livelock; }" "${options[@]}" -runs 2
 	answers 1 'a storm of short sleeps is throttled' 'has -throttle on' \
 		./hunt './till 1 || { ./naps futex 50 20000; simrun fail late; }' -faults lost-message -runs 2 -shrink 4

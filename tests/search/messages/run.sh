@@ -47,7 +47,7 @@ capture simrun replay .simrun/seed-1
 says 'in an older run, it does not' 'PING after 0'
 answers 0 'a quiet period has no faults' 'PING after 0' simrun -accept idle-fault -fault lost-message:data=PING sh -c "$start; simrun quiet 1h; ./shop talk PING"
 exits 2 'a failure after a silence' simrun -seed 2 -fault silence:data=PING,for=1s sh -c "$start; ./shop talk PING | grep -q PING"
-answers 2 'needs only the reset at its end' 'the message is lost and its connection is reset' simrun shrink -j 1 seed-2
+answers 2 'needs only the reset at its end' 'the message is lost and its connection is reset' simrun shrink seed-2
 while IFS='|' read -r fault error; do
 	answers 129 "$fault is refused" "$error" simrun -fault "$fault" true
 done <<'END'

@@ -38,7 +38,7 @@ done
 shrinks() { # NAME REGEX ARGUMENTS...
 	rm -rf .simrun
 	exits 1 "$1: the run" simrun "${@:3}"
-	capture simrun shrink -j 1 .simrun/seed-1
+	capture simrun shrink .simrun/seed-1
 	says "$1" "$2"
 }
 crash=(-fault 'crash:node=web,at=300ms')

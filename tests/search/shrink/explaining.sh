@@ -92,11 +92,11 @@ for culprit in 1 4 6; do
 	done
 	exits 1 "fault $culprit of 6 matters" simrun -q -seed 1 -sched fifo "${faults[@]}" sh test.sh
 	# The recorded run and the stored one count too.
-	answers 1 'four runs find it' 'fails with 1 of its 6 faults' simrun shrink -j 1 -runs 6 seed-1
+	answers 1 'four runs find it' 'fails with 1 of its 6 faults' simrun shrink -runs 6 seed-1
 done
-exits 1 'a shrink with one job' simrun shrink -j 1 seed-1
+exits 1 'a shrink' simrun shrink seed-1
 hash=$(last_hash)
-exits 1 'and with seven' simrun shrink -j 7 seed-1
+exits 1 'and a second one' simrun shrink seed-1
 equal 'have the same result' "$(last_hash)" "$hash"
 
 if have 'a retry' python3; then
@@ -137,7 +137,7 @@ if have 'a retry' python3; then
 	lose=lost-message:on=driver,data=put
 	exits 1 'a harmless fault shifts the count of another' simrun -q -seed 2 -sched fifo -fault $lose,when=1 -fault $lose,when=3 \
 		sh -c 'SIMRUN_NODE=db python3 -S retry.py server & python3 -S retry.py'
-	answers 1 'and is removed' 'fails with 1 of its' simrun shrink -v -j 1 -runs 8 seed-2
+	answers 1 'and is removed' 'fails with 1 of its' simrun shrink -v -runs 8 seed-2
 	says 'the other has the new count' 'starts: lost-message:.*,when=2$'
 fi
 done_testing

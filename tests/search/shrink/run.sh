@@ -18,10 +18,7 @@ exits 1 'eight short pauses' simrun "${pauses[@]}" sh late.sh
 exits 1 'eight short pauses: shrink' simrun shrink -v seed-1
 says 'eight short pauses: become one' '^seed 1 fails with 1 of its 8 faults'
 says 'eight short pauses: with round numbers' '^  ([a-z]+:)? +pause:id=[^,]*,node=n1,for=[0-9.]{1,4}s,at=[0-9]{1,3}ms$'
-cp .simrun/seed-1.shrunk/run.json "$work/one-job"
 exits 1 'eight short pauses: replay' simrun replay seed-1.shrunk
-exits 1 'two jobs' simrun shrink -q -j 2 seed-1
-clean 'two jobs: the same result' "$(diff "$work/one-job" .simrun/seed-1.shrunk/run.json)"
 exits 1 '-runs' simrun shrink -q -runs 4 seed-1
 says '-runs: leaves one for the run directory' '\(3 runs\)$'
 says '-runs: says that it stopped' '^  ([a-z]+:)? +stopped at the limit'
@@ -70,11 +67,11 @@ simrun fail 'a node has restarted'
 END
 crashes=(-sched fifo -fault 'crash:node=a,at=1s,downtime=1s' -fault 'crash:node=b,at=3s,downtime=1s')
 exits 1 'candidates that wait for ever' simrun "${crashes[@]}" sh waits.sh 50 true
-exits 1 'candidates that wait for ever: shrink' simrun shrink -j 1 -runs 8 seed-1
+exits 1 'candidates that wait for ever: shrink' simrun shrink -runs 8 seed-1
 says 'candidates that wait for ever: are not taken' '^seed 1 fails with 2 of its 2 faults'
 says 'candidates that wait for ever: are cut and counted' '^  note: +[2-6] smaller runs had not ended after (220s|3m40s) '
 exits 1 'a candidate that fails later' simrun "${crashes[@]}" sh waits.sh 200 false
-exits 1 'a candidate that fails later: shrink' simrun shrink -j 1 -runs 8 seed-1
+exits 1 'a candidate that fails later: shrink' simrun shrink -runs 8 seed-1
 says 'a candidate that fails later: is taken' '^seed 1 fails with 1 of its 2 faults'
 silent 'a candidate that fails later: is not cut' 'had not ended'
 

@@ -18,7 +18,7 @@ lost_update() {
 	dir=$(stored)
 	equal 'the cause marks that sentence' "$(cause "$dir" '.sentences[.preemptions[0]] | test("is preempted")')" true
 	answers 1 'a narrow terminal does not wrap it' 'is preempted .* in add .*writes plain' \
-		python3 "$top/tests/commands/pages/on_terminal.py" 40 simrun shrink -j 1 "$dir"
+		python3 "$top/tests/commands/pages/on_terminal.py" 40 simrun shrink "$dir"
 	says 'but wraps the other side' 'thread [0-9]+ meanwhile writes$'
 	answers 1 'replay shows the stored explanation' 'meanwhile writes plain' simrun replay "$dir"
 	equal 'the remedy is proved' "$(cause "$dir" '"\(.kind) \(.proved)"')" 'race true'

@@ -75,7 +75,7 @@ searches() {
 	dir=$(grep -o '\.simrun/seed-[0-9]*' "$out_file" | tail -n 1)
 	answers 1 'that run replays' 'the same run as recorded' simrun replay -trace "events:$work/trace" "$dir"
 	says 'its trace names the increment' "the increment is not atomic, at count.* in counter.c:$line " "$work/trace"
-	capture simrun shrink -j 1 "$dir"
+	capture simrun shrink "$dir"
 	cause_says 'shrink replaces the preemptions by a switch' "$not_atomic" "$dir.shrunk"
 
 	often_finds 'a hunt finds a race that a lost write would hide' -runs 50 ./stock

@@ -197,6 +197,23 @@ static void giving_up_is_no_failure(void **state)
 	json_decref(line);
 }
 
+/* 0.9.0 stored "tolerated_giving_up" in result.json and in journals, whose format number has not changed since. */
+static void giving_up_gets_its_present_key(void **state)
+{
+	json_t *header = parse("{`format`: 10}");
+	json_t *line = parse("{`result`: {`verdict`: `inconclusive`, `class`: `inconclusive`,"
+			     "`tolerated_giving_up`: true}}");
+	struct run_result res = {};
+
+	expect(STORED_RESULT, "{`format`: 10, `tolerated_giving_up`: true}", "{`format`: 10, `out_of_retries`: true}");
+	migrate_journal_line(line, header, nullptr);
+	assert_json(line, "{`result`: {`verdict`: `inconclusive`, `class`: `inconclusive`, `out_of_retries`: true}}");
+	assert_true(result_verdict_from_json(json_object_get(line, "result"), &res));
+	assert_true(res.out_of_retries);
+	json_decref(header);
+	json_decref(line);
+}
+
 static void any_json_is_accepted(void **state)
 {
 	json_t *odd = parse("[1, {`config`: 1, `causes`: [2], `events`: [3], `sentences`: [4], `key`: 5, `note`: 6}]");
@@ -227,6 +244,7 @@ int main(void)
 		cmocka_unit_test(journal_lines_follow_their_header),
 		cmocka_unit_test(journals_get_gaps_and_needs),
 		cmocka_unit_test(giving_up_is_no_failure),
+		cmocka_unit_test(giving_up_gets_its_present_key),
 		cmocka_unit_test(any_json_is_accepted),
 	};
 
