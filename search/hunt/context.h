@@ -40,6 +40,12 @@ struct hunt_context {
 	struct waste waste;
 	struct map tries;       /* counts how often the generators of faults have made each choice */
 	struct pair_list pairs; /* shared by the generators `storage`, which initialises and clears it, and `errors` */
+	/*
+	 * The context of the search with the usual values of -vary, which may be this one. The searches of other values
+	 * are short, so each continues what the earlier ones have begun, and keeps the counts for that in *usual.
+	 */
+	struct hunt_context *usual;
+	struct pair_list pairs_of_all; /* in *usual: like `pairs`, but for the runs with any values */
 
 	/* What the run without faults has shown. */
 	bool has_profile;

@@ -7,16 +7,22 @@
 enum { GENERATORS = 25 };
 
 /*
- * The state with which a hunt chooses generators. The caller sets the first three members and zeroes the rest. The
- * arrays are indexed by the rows of the table in draw.c.
+ * The state with which a hunt chooses generators. The caller sets the first three members and `credit`, and zeroes the
+ * rest. The arrays are indexed by the rows of the table in draw.c.
  */
 struct draw {
 	struct hunt_context *h;
 	struct starts *starts;
-	uint32_t without;          /* a bit for each generator that is turned off */
-	void *self[GENERATORS];    /* each generator's state, from its create() */
-	double share[GENERATORS];  /* each generator's fraction of the cost, as of the latest choice */
-	double credit[GENERATORS]; /* what each has earned less what its runs cost; a run without faults costs 1 */
+	uint32_t without;         /* a bit for each generator that is turned off */
+	void *self[GENERATORS];   /* each generator's state, from its create() */
+	double share[GENERATORS]; /* each generator's fraction of the cost, as of the latest choice */
+	/*
+	 * What each generator has earned less what its runs cost; a run without faults costs 1. It points to
+	 * own_credit, or with unusual values of -vary to the usual search's credit_of_others. Such searches often end
+	 * before a generator could repay a costly run.
+	 */
+	double *credit;
+	double own_credit[GENERATORS], credit_of_others[GENERATORS];
 	double cost_since_find;    /* the cost of the runs since the last new find, in the same unit */
 	uint32_t has_led, has_run; /* a bit for each generator that has led a run, or has been in one */
 	bool has_tried_given;      /* the run that has only the user's own faults, if any, has been chosen */

@@ -23,8 +23,9 @@ enum search_state search_state(const struct search *s);
  * when they start. The search keeps the pointer.
  */
 void search_avoid(struct search *s, const struct avoidance *avoidance);
-/* Marks the search as one of the many short ones that have unusual values of -vary. */
-void search_take_other_values(struct search *s);
+/* Marks the search as one of the many short ones that have unusual values of -vary. It keeps `usual`, the search with
+ * the usual values. */
+void search_take_other_values(struct search *s, struct search *usual);
 /* Makes the search repeat its run without faults with this seed, after that run has failed. */
 void search_retry(struct search *s, uint64_t seed);
 /* Tells the search how many finds the hunt has. After a new find, runs have few faults again (draw.c). */

@@ -26,6 +26,7 @@ enum pair_news {
 	PAIR_MET,        /* the run has reached the pair's point for the first time */
 	PAIR_TAKEN,      /* it has added the pair's first fault */
 	PAIR_ENDED_IDLE, /* background work has ended the pair's sequence before any request, so it has tested little */
+	PAIR_IGNORED,    /* the node has repeated the syscall after the pair's error, so further tries are promising */
 };
 
 /* A record of run_result.crash_pairs. It travels between two processes of one binary, and is never stored. */

@@ -28,7 +28,7 @@ enum {
 };
 
 enum { SERIES_CANDIDATES = 4, SERIES_FAULTS = 16, REPEATS_MAX = 8, FEW_REPEATS = 2 };
-enum { CHANGES_MIN = 8, TORN_PERCENT = 15, SHUTDOWNS = 6, SHUTDOWNS_EVERY = 5 };
+enum { CHANGES_MIN = 8, TORN_PERCENT = 15, UNSYNCED_RARER = 16, SHUTDOWNS = 6, SHUTDOWNS_EVERY = 5 };
 /* The numbers of restarts that a run may choose itself, not counting a second one in a recovery. */
 enum { RESTARTS_MIN = 3, RESTARTS_MAX = 12, LARGE_RESTARTS_MAX = 36 };
 
@@ -159,10 +159,11 @@ static void crash_all(struct draft *d, const struct trigger *when)
 }
 
 /*
- * Adds a power loss of a majority or all nodes after `from_percent` of the workload, or else a crash of all. Replicas
- * would mask what one node has lost. In half of the power losses, all unsynced operations are lost.
+ * Adds a power loss of a majority or all nodes after `from_percent` of the workload, or else a crash of all. `hits_all`
+ * rules out the mere majority. Replicas would mask what one node has lost. In half of the power losses, all unsynced
+ * operations are lost.
  */
-static void add_blackout(struct draft *d, int64_t from_percent)
+static void add_blackout(struct draft *d, int64_t from_percent, bool hits_all)
 {
 	const int kind = draft_choose_kind(d, kind_bit(kind_named("power")));
 	const struct trigger when = draft_random_time(d, from_percent, 95);
@@ -176,6 +177,7 @@ static void add_blackout(struct draft *d, int64_t from_percent)
 	}
 	f = draft_choose_fault(d, (unsigned)kind, &when);
 	f.with_others = true;
+	f.is_plain = hits_all && !d->options->plan.max_down;
 	f.duration_ns = draft_brief_ns(d);
 	draft_add_fault(d, &f);
 	if (profile_takes_any_setting(d->profile, d->options, f.kind) && percent_chance(d->rng, ALL_LOST_PERCENT))
@@ -189,7 +191,20 @@ static bool is_write_of_target(const struct draft *d, const struct event_class *
 }
 
 /*
- * Adds a power loss of each node that tears one of its early writes, and a late power loss of most nodes together.
+ * Returns the weight with which this class of writes is taken for that of the node's log. It is their number, or much
+ * less if the node never syncs the file, because a recovery seldom relies on such a file.
+ */
+static double weight_as_log(const struct observed *seen, const struct event_class *writes)
+{
+	bool is_synced = writes->is_synchronous;
+
+	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++)
+		is_synced |= cls->kind == EVENT_SYNC && cls->node == writes->node && !strcmp(cls->text, writes->text);
+	return (double)writes->sampled / (is_synced ? 1 : UNSYNCED_RARER);
+}
+
+/*
+ * Adds a power loss of each node that tears one of its early writes, and a late power loss of all nodes together.
  * Returns false if it cannot. A recovery that skips a torn record may leave it in its log, and the next recovery then
  * stops there. Random losses seldom tear a small record, and a cluster shows the damage only if most of its nodes have
  * it and restart together.
@@ -205,7 +220,7 @@ static bool add_torn_writes(struct draft *d)
 	    draft_choose_kind(d, kind_bit(power)) < 0)
 		return false;
 	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++)
-		if (is_write_of_target(d, cls, power) && weighted_offer(d->rng, &total, (double)cls->sampled))
+		if (is_write_of_target(d, cls, power) && weighted_offer(d->rng, &total, weight_as_log(seen, cls)))
 			chosen = cls;
 	for (const struct event_class *cls = seen->cls; chosen && cls < seen->cls + seen->run.nclasses; cls++) {
 		struct chosen_fault f = {.kind = power, .node = cls->node};
@@ -221,7 +236,7 @@ static bool add_torn_writes(struct draft *d)
 		fault_spec_put_text(draft_last_entry(d), "lose", "data:*@1");
 	}
 	if (chosen)
-		add_blackout(d, 60);
+		add_blackout(d, 60, true);
 	return chosen != NULL;
 }
 
@@ -337,7 +352,7 @@ static void draft_restarts(struct draft *d)
 	    !add_series(d))
 		add_restarts_at_changes(d);
 	if (has_replicas && percent_chance(d->rng, BLACKOUT_PERCENT))
-		add_blackout(d, 10);
+		add_blackout(d, 10, false);
 }
 
 static bool has_crash_points(const struct hunt_context *h, const struct profile *p)

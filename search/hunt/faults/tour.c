@@ -55,13 +55,15 @@ struct step {
 	const char *setting, *text;
 	int64_t ns; /* the value of `setting` if there is no text */
 	bool needs_posix;
-	bool with_leader; /* the leader and all followers get the fault, as from a wrong time server */
+	bool at_first_request; /* the fault begins with the load, and `from` and `to` do not apply */
+	bool with_leader;      /* the leader and all followers get the fault, as from a wrong time server */
 };
 
 /*
  * The steps of the tour, in their order. The first power loss takes only data, as ext4 can, since a total loss often
  * shows no more than an unsynced directory. A follower's pause begins early, so that it misses much. A restart comes
- * late, so that there is much to forget.
+ * late, so that there is much to forget. One power loss comes at the first request, before any commit has synced what
+ * the first start has written.
  */
 static const struct step steps[] = {
 	{loses_power, LEADER, BOTH, 50, 90, "lose", .text = "write:*"},
@@ -74,6 +76,7 @@ static const struct step steps[] = {
 	{slows_link, LEADER, REPLICATED, 10, 40, "delay", .ns = 700 * NS_PER_MS},
 	{slows_disk, LEADER, REPLICATED, .from = 20, .to = 60},
 	{steps_clock, LEADER, BOTH, 20, 60, "by", .ns = 120 * NS_PER_S},
+	{loses_power, LEADER, SINGLE, .setting = "lose", .text = "write:*", .at_first_request = true},
 	{steps_clock, FOLLOWER, 0, 20, 60, "by", .ns = 120 * NS_PER_S, .with_leader = true},
 	{pauses, LEADER, .from = 20, .to = 60},
 	{steps_clock, LEADER, 0, 20, 60, "by", .ns = -120 * NS_PER_S},
@@ -191,7 +194,9 @@ static void draft_step(struct draft *d)
 
 	f.at_clients = !profile_peers(d->profile, f.kind, f.node) && profile_other_clients(d->profile, f.kind, f.node);
 	f.when = draft_random_time(d, step->from, step->to);
-	if (loses_power(f.kind))
+	if (step->at_first_request)
+		f.when.time_ns = profile_load_start_ns(d->profile);
+	else if (loses_power(f.kind))
 		f.when.time_ns = busy_time_ns(d, &f);
 	f.duration_ns = restarts_node(f.kind) ? draft_brief_ns(d) : d->profile->longest_ns;
 	if (!step->with_leader) {

@@ -3,6 +3,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "base/mix.h"
+#include "judge/outcome.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -60,9 +61,14 @@ static bool has_fired(const struct plan *applied, const char *generator, unsigne
 	return plan_fired_at(plan_lookup(applied, id)) >= 0;
 }
 
-size_t pair_list_learn(struct pair_list *list, const struct buf *records, const char *id, const struct plan *applied,
-		       bool has_passed)
+static bool is_error_in_recovery(uint32_t key)
 {
+	return crash_pair_key_family(key) == PAIR_ERROR && crash_pair_key_in_recovery(key);
+}
+
+size_t pair_list_learn(struct pair_list *list, const char *id, const struct plan *applied, const struct run_result *res)
+{
+	const struct buf *records = &res->crash_pairs;
 	const struct crash_pair *all = (const struct crash_pair *)records->data;
 	size_t first_tries = 0;
 
@@ -70,14 +76,16 @@ size_t pair_list_learn(struct pair_list *list, const struct buf *records, const 
 	for (size_t i = 0; i < records->len / sizeof *all; i++) {
 		struct listed_pair *pair = find_or_add(list, all[i].key);
 
-		if (all[i].news == PAIR_ENDED_IDLE && pair->tries == 1 && pair->refunds < REFUNDS_MAX) {
+		if ((all[i].news == PAIR_ENDED_IDLE || all[i].news == PAIR_IGNORED) && pair->tries == 1 &&
+		    pair->refunds < REFUNDS_MAX) {
 			pair->refunds++;
 			pair->tries = 0;
 		}
 		if (all[i].news != PAIR_TAKEN)
 			continue;
 		first_tries += !pair->tries++;
-		pair->failures = has_passed ? 0 : pair->failures + 1;
+		pair->failures = res->cls == CLASS_PASS ? 0 : pair->failures + 1;
+		list->has_unclear_recovery |= is_error_in_recovery(pair->key) && outcome_unclear(res);
 		pair->was_tested |= has_fired(applied, id, all[i].fault);
 		if (pair < list->v + REMEMBERED_MAX)
 			corpus_note(list->corpus, counts_key(pair->key), 2 * (uint64_t)pair->tries + pair->was_tested);
@@ -91,9 +99,11 @@ void pair_list_tries(const struct pair_list *list, bool skips_failing, struct bu
 
 	for (size_t i = 0; i < list->n && listed < TRIES_LISTED_MAX; i++) {
 		const struct listed_pair *pair = &list->v[i];
-		const bool is_skipped = skips_failing && pair->failures >= FAILURES_TO_SKIP;
+		const bool is_skipped =
+			skips_failing && (pair->failures >= FAILURES_TO_SKIP ||
+					  (list->has_unclear_recovery && is_error_in_recovery(pair->key)));
 
-		if (!pair->tries)
+		if (!pair->tries && !is_skipped)
 			continue;
 		/* The run adds its own tries, which must not reach PAIR_SKIPPED. */
 		crash_pairs_add_tries(out, pair->key, is_skipped ? PAIR_SKIPPED : MIN(pair->tries, PAIR_SKIPPED / 2U));

@@ -78,7 +78,7 @@ static const struct event_class *next_step(const struct hunt_context *h, uint64_
 
 		if (!(nodes >> cls->node & 1) || !is_step(cls))
 			continue;
-		rank = (map_count(&h->tries, aims_key(cls, for_errors)) << 40) + order_of(cls, for_errors);
+		rank = (map_count(&h->usual->tries, aims_key(cls, for_errors)) << 40) + order_of(cls, for_errors);
 		first_ns = earliest_ns(times_ns, times_in_load(p, cls, times_ns));
 		if (first_ns < INT64_MAX && (rank < least || (rank == least && first_ns < best_ns)) &&
 		    is_rare(&p->seen, cls)) {
@@ -94,7 +94,7 @@ bool rare_steps_are_left(const struct hunt_context *h, uint64_t nodes, bool for_
 {
 	const struct event_class *step = next_step(h, nodes, for_errors);
 
-	return step && !map_count(&h->tries, aims_key(step, for_errors));
+	return step && !map_count(&h->usual->tries, aims_key(step, for_errors));
 }
 
 bool rare_steps_aim(struct hunt_context *h, struct recipe *t, uint64_t nodes, bool for_errors)
@@ -105,7 +105,7 @@ bool rare_steps_aim(struct hunt_context *h, struct recipe *t, uint64_t nodes, bo
 	if (!step)
 		return false;
 	at_ns = times_ns[rng_below(&h->rng, times_in_load(hunt_workload(h), step, times_ns))];
-	map_increment(&h->tries, aims_key(step, for_errors));
+	map_increment(&h->usual->tries, aims_key(step, for_errors));
 	/* A syscall's time includes its cost, and an entry of the plan can begin only between two syscalls. */
 	recipe_repeat(t, h->profile.seed, at_ns - h->options->cfg.call_cost_ns);
 	return true;

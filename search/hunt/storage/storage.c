@@ -19,29 +19,35 @@ enum {
 	PAIRS_MAX = 16, /* while there are untried pairs */
 	ERRORS_MIN = 4, /* like PAIRS_MIN, for disk errors; every other one is in a recovery */
 	ERRORS_MAX = 8, /* like PAIRS_MAX, but less, because a long chain of disk errors is costly to shrink */
-	AIM_EVERY = 2,  /* one run in so many is aimed at a rare step, until each step has had a run */
-	LATER_AIM_EVERY = 4, /* the same from then on */
-	FAULTS_EACH = 4,     /* a pair's own fault, a power loss, and two partitions for its handover */
-	POINTS_MIN = 4,      /* the least mean number of points between two pairs that were tried before */
-	BARREN_RUNS = 3,     /* after so many runs without a first try, the untried pairs count as out of reach */
-	STARTUP_EVERY = 3,   /* one run in so many begins before the load, if faults may fire then */
+	FAULTS_EACH = 4, /* a pair's own fault, a power loss, and two partitions for its handover */
+	POINTS_MIN = 4,  /* the least mean number of points between two pairs that were tried before */
+	BARREN_RUNS = 3, /* after so many runs without a first try, the untried pairs count as out of reach */
 	SKIPS_FAILING_PERCENT = 75, /* the runs that skip the pairs which keep failing */
 };
 
 static const char *const kinds[] = {"crash", "power", "stop", "disk-error", "disk-full", "fsync-error"};
 
-/*
- * One run of `storage` in this many has only graceful stops, while some of those are untried. The other runs take
- * crashes and power losses first, so the stops would otherwise wait for long.
- */
-enum { STOPS_EVERY = 5, STOPS_TURN = 2 };
+/* The sorts of run, which take turns. A turn that does not apply counts as AT_LOAD. */
+enum turn {
+	AT_LOAD,      /* the pairs begin with the load */
+	AT_STARTUP,   /* they begin as soon as faults may fire */
+	AT_RARE_STEP, /* they begin at a rare step (rare_steps.h) */
+	ONLY_STOPS,   /* it has only graceful stops, since the other runs take crashes and power losses first */
+};
+static const enum turn turns[] = {AT_LOAD, AT_STARTUP, ONLY_STOPS, AT_LOAD, AT_STARTUP, AT_RARE_STEP};
 
 struct storage_search {
 	struct hunt_context *h;
 	const struct hunt_generator *generator; /* the one whose state this is */
-	uint64_t started;                       /* the runs that it has added to */
-	unsigned barren_runs;                   /* the consecutive runs that it has led and that had no first try */
-	size_t unreached_stops;                 /* the untried stops that their last barren turn has left */
+	/*
+	 * The list by which runs choose their pairs. With unusual values of -vary, it is that of all values until no
+	 * untried pair is in reach. Otherwise each of those short searches would try the same first pairs.
+	 */
+	const struct pair_list *guide;
+	enum turn turn;         /* that of its latest run */
+	uint64_t started;       /* the runs that it has added to */
+	unsigned barren_runs;   /* the consecutive runs that it has led and that had no first try */
+	size_t unreached_stops; /* the untried stops that their last barren turn has left */
 	int64_t pairs_each;
 	uint64_t losses, handovers; /* for the summary */
 };
@@ -154,6 +160,9 @@ static struct storage_search *new_search(struct hunt_context *h, const struct hu
 	struct storage_search *ss = xnew(struct storage_search);
 
 	*ss = (struct storage_search){.h = h, .generator = generator};
+	ss->guide = h->has_other_values && !h->pairs.n ? &h->usual->pairs_of_all : &h->pairs;
+	/* The frequent steps come first, except for errors, whose handling is least tested at the rare ones. */
+	ss->turn = owns_errors(ss) || h->has_other_values ? AT_LOAD : AT_RARE_STEP;
 	ss->pairs_each = fewest_pairs(ss);
 	h->has_disk_faults |= all_targets(ss, &h->profile) != 0;
 	return ss;
@@ -198,7 +207,7 @@ static bool is_stale(const struct storage_search *ss)
 	bool has_untried = false;
 
 	for (enum pair_family family = 0; ss->barren_runs && family < PAIR_FAMILIES; family++)
-		has_untried |= owns_family(ss, family) && pair_list_untried(&ss->h->pairs, family);
+		has_untried |= owns_family(ss, family) && pair_list_untried(ss->guide, family);
 	return ss->barren_runs >= (has_untried ? BARREN_RUNS : 1);
 }
 
@@ -308,9 +317,9 @@ static enum pair_family next_family(const struct storage_search *ss)
 {
 	if (owns_errors(ss))
 		return PAIR_ERROR;
-	if (ss->started % STOPS_EVERY != STOPS_TURN || ss->h->focus)
+	if (ss->turn != ONLY_STOPS)
 		return PAIR_FAMILIES;
-	return pair_list_untried(&ss->h->pairs, PAIR_STOP) > ss->unreached_stops ? PAIR_STOP : PAIR_FAMILIES;
+	return pair_list_untried(ss->guide, PAIR_STOP) > ss->unreached_stops ? PAIR_STOP : PAIR_FAMILIES;
 }
 
 static void put_counts(const struct storage_search *ss, struct draft *d, struct fault_spec *spec)
@@ -319,7 +328,7 @@ static void put_counts(const struct storage_search *ss, struct draft *d, struct 
 	const int64_t syncs = profile_count_events(d->profile, kind, EVENT_SYNC);
 	struct buf tried = {0};
 
-	pair_list_tries(&ss->h->pairs, percent_chance(d->rng, SKIPS_FAILING_PERCENT), &tried);
+	pair_list_tries(ss->guide, percent_chance(d->rng, SKIPS_FAILING_PERCENT), &tried);
 	if (tried.len)
 		fault_spec_put_text(spec, "tried", tried.data);
 	buf_clear(&tried);
@@ -370,7 +379,7 @@ static void draft_pairs(struct draft *d)
 	if (family != PAIR_STOP)
 		put_handover(d, &spec);
 	put_counts(ss, d, &spec);
-	if (ss->started % STARTUP_EVERY == STARTUP_EVERY - 1 && !fault_spec_number(&spec, "isolation")) {
+	if (ss->turn == AT_STARTUP && !fault_spec_number(&spec, "isolation")) {
 		fault_spec_put(&spec, "at", d->profile->seen.run.first_ns);
 		recipe_add_fault(d->trial, &spec, d->profile->seen.run.first_ns);
 	} else {
@@ -379,19 +388,26 @@ static void draft_pairs(struct draft *d)
 }
 
 /*
- * Aims the run at a rare step if it is its turn. `errors` begins with such a run, because the handling of errors is
- * least tested there. `storage` begins with the frequent steps, and in a cluster never aims, because its handover needs
- * an earlier partition.
+ * Chooses the sort of the run `t`, and aims it if that is AT_RARE_STEP. Every other run is aimed until each rare step
+ * has had one. In a cluster, `storage` never aims, because its handover needs an earlier partition.
  */
-static void aim_in_turn(const struct storage_search *ss, struct recipe *t)
+static void take_turn(struct storage_search *ss, struct recipe *t)
 {
 	struct hunt_context *h = ss->h;
 	const bool for_errors = owns_errors(ss);
 	const uint64_t nodes = all_targets(ss, hunt_workload(h));
-	const unsigned every = rare_steps_are_left(h, nodes, for_errors) ? AIM_EVERY : LATER_AIM_EVERY;
+	const bool may_aim = t->lead == ss->generator && (for_errors || !h->profile.replicas);
 
-	if (t->lead == ss->generator && !h->focus && (for_errors || !h->profile.replicas) &&
-	    ss->started % every == !for_errors && next_family(ss) != PAIR_STOP)
+	if (h->focus) {
+		ss->turn = ss->started % 3 == 2 ? AT_STARTUP : AT_LOAD;
+		return;
+	}
+	if (may_aim && ss->turn != AT_RARE_STEP && rare_steps_are_left(h, nodes, for_errors))
+		ss->turn = AT_RARE_STEP;
+	else
+		ss->turn = turns[(map_increment(&h->usual->tries, mix_text(0, ss->generator->name)) - 1) %
+				 ARRAY_LEN(turns)];
+	if (ss->turn == AT_RARE_STEP && may_aim)
 		rare_steps_aim(h, t, nodes, for_errors);
 }
 
@@ -400,7 +416,7 @@ static bool add(void *self, struct recipe *t)
 	struct storage_search *ss = self;
 	bool has_added;
 
-	aim_in_turn(ss, t);
+	take_turn(ss, t);
 	has_added = draft_with_state(ss->h, t, draft_pairs, ss);
 	ss->started++;
 	if (!has_added || t->lead != ss->generator || is_stale(ss))
@@ -430,19 +446,27 @@ static size_t learn(void *self, struct recipe *t, const struct run_result *res)
 	struct storage_search *ss = self;
 	const struct fault_spec *entry = own_entry(ss, &t->plan);
 	const bool has_passed = res->cls == CLASS_PASS;
-	size_t first_tries;
+	size_t own_first_tries, first_tries;
 
 	if (!entry || !owns_family(ss, family_of_entry(entry)) || outcome_of(res) == OUTCOME_ERROR)
 		return 0;
-	first_tries = pair_list_learn(&ss->h->pairs, &res->crash_pairs, entry->id, t->applied, has_passed);
+	own_first_tries = pair_list_learn(&ss->h->pairs, entry->id, t->applied, res);
+	first_tries = pair_list_learn(&ss->h->usual->pairs_of_all, entry->id, t->applied, res);
+	if (ss->guide == &ss->h->pairs)
+		first_tries = own_first_tries;
 	if (!owns_errors(ss))
 		count_losses(ss, entry->id, t->applied);
 	if (t->lead != ss->generator)
 		return 0;
 	if (family_of_entry(entry) == PAIR_STOP && !first_tries && !ss->h->focus)
-		ss->unreached_stops = pair_list_untried(&ss->h->pairs, PAIR_STOP);
+		ss->unreached_stops = pair_list_untried(ss->guide, PAIR_STOP);
 	else
 		ss->barren_runs = first_tries ? 0 : ss->barren_runs + 1;
+	if (is_stale(ss) && ss->guide != &ss->h->pairs) {
+		ss->guide = &ss->h->pairs;
+		ss->barren_runs = 0;
+		ss->unreached_stops = 0;
+	}
 	ss->pairs_each = has_passed ? MIN(2 * ss->pairs_each, (int64_t)PAIRS_MAX) : fewest_pairs(ss);
 	return 0;
 }
@@ -515,6 +539,7 @@ static void destroy(void *self)
 	struct storage_search *ss = self;
 
 	pair_list_clear(&ss->h->pairs);
+	pair_list_clear(&ss->h->pairs_of_all);
 	free(ss);
 }
 

@@ -106,7 +106,7 @@ static struct turn *open_proposal(struct turns *all)
 	turn->env = values_env_make(&all->o->run.cfg, values);
 	turn->search = search_new(all->o, fresh_seed(all), has_corpus ? &turn->corpus : NULL);
 	turn->first_cost = all->turn[0].first_cost; /* an estimate, until its own first run has ended */
-	search_take_other_values(turn->search);
+	search_take_other_values(turn->search, all->turn[0].search);
 	search_avoid(turn->search, all->avoidance);
 	propose(all);
 	free(name);

@@ -31,10 +31,10 @@ enum {
 
 /* The constants of only=error. */
 enum {
-	READ_BACK_ACKS =
-		8, /* the acknowledgements after a failed syscall, so that clients can read what it has damaged */
-	POSITION_STEP = 4, /* each class of a file's reads or writes reaches so many times as far as the one before */
-	POSITIONS = 5,     /* the number of those classes */
+	READ_BACK_ACKS = 8, /* the acknowledgements after a failed syscall, in which clients can read its damage */
+	FURTHER_ERRORS = 2, /* the most syscalls that fail after a pair's own, before the node's next send */
+	POSITION_STEP = 4,  /* each class of a file's reads or writes reaches so many times as far as the one before */
+	POSITIONS = 5,      /* the number of those classes */
 };
 
 #define READ_CALLS "read+pread64+readv+preadv+preadv2"
@@ -42,7 +42,17 @@ enum {
 /* A node that has been up for this long has finished its recovery, even if no client has come yet. */
 static const int64_t recovery_max_ns = 100 * NS_PER_MS;
 
+/* The errors that may follow that of a pair, if the node goes on instead of stopping. */
+struct error_series {
+	unsigned left;        /* how many more there may be */
+	unsigned incarnation; /* the one that got the pair's error */
+	uint64_t site;        /* that of the pair's error */
+	bool stays_at_site;   /* they hit only that site */
+	bool was_reported;    /* the run has reported PAIR_IGNORED */
+};
+
 struct watched_node {
+	struct error_series series;
 	struct orphans orphans;
 	uint32_t pair;          /* the key of the pair that has left the orphans */
 	unsigned recovered;     /* the last incarnation that has finished its recovery */
@@ -128,6 +138,24 @@ static void report(const struct point *at, uint32_t key, enum pair_news news, un
 	buf_add(&at->c->sim->res->crash_pairs, &record, sizeof record);
 }
 
+/* Returns whether the variant is a failed removal or truncation of a file, under only=error. */
+static bool is_failed_removal(const struct crash_points *p, const struct point *at, enum variant v)
+{
+	return p->takes_errors && v == CALL_ERROR &&
+	       (strstr(at->c->row->name, "unlink") || strstr(at->c->row->name, "truncate"));
+}
+
+/*
+ * Returns after how many acknowledgements the power fails at the latest, in the first try of a variant. After a failed
+ * removal that is at once, because the node's next request may replace the file that has stayed, such as a journal.
+ */
+static int64_t first_acks(const struct crash_points *p, const struct point *at, enum variant v)
+{
+	if (v == CALL_ERROR && p->takes_errors)
+		return is_failed_removal(p, at, v) ? 1 : READ_BACK_ACKS;
+	return variant_family(v) == PAIR_ERROR ? FIRST_ERROR_ACKS : FIRST_ACKS;
+}
+
 /*
  * Returns whether this try of the variant is a crash that no power loss follows. Every other crash before a change is
  * one, beginning with the first. The power loss would undo the first half of the interrupted work, such as a removal
@@ -149,9 +177,6 @@ static bool inject(struct crash_points *p, const struct point *at, enum variant 
 	struct online *o = &p->online;
 	struct watched_node *w = &p->node[at->node->index];
 	struct fault_spec spec = variant_fault(v, at, o);
-	const int64_t first_acks = v == CALL_ERROR && p->takes_errors ? READ_BACK_ACKS
-				   : variant_family(v) == PAIR_ERROR  ? FIRST_ERROR_ACKS
-								      : FIRST_ACKS;
 
 	if (variant_family(v) == PAIR_POWER)
 		return handover_cut_power(&p->handover, o, &spec, at->c, at->place);
@@ -168,7 +193,8 @@ static bool inject(struct crash_points *p, const struct point *at, enum variant 
 		w->erred = at->node->incarnation + 1;
 	} else if (variant_orphans(v, at) && (w->variants >> LOSE_ALL & 1) && !is_crash_alone(o, at, v, tries)) {
 		orphans_begin(&w->orphans, at->c->sim, variant_orphans(v, at),
-			      tries ? draw_magnitude(&o->entry->rng, 1, ACKS_MAX) : first_acks);
+			      tries ? draw_magnitude(&o->entry->rng, 1, ACKS_MAX) : first_acks(p, at, v));
+		w->orphans.has_changed = is_failed_removal(p, at, v); /* so the very next send is an acknowledgement */
 	}
 	return true;
 }
@@ -303,6 +329,36 @@ static void on_point(struct crash_points *p, const struct point *at, uint64_t si
 	w->pair = best.key;
 	w->gap = p->takes_errors && at->in_recovery ? READ_BACK_ACKS : (unsigned)rng_range(rng, 1, GAP_MAX);
 	w->silent_events = 0;
+	if (p->takes_errors && !at->in_recovery && best.variant != SHORT_WRITE)
+		w->series = (struct error_series){FURTHER_ERRORS, at->node->incarnation, site_of(at),
+						  .stays_at_site = rng_below(rng, 2)};
+}
+
+/*
+ * Makes the syscall fail too if it continues the work that a pair's error has hit. In half of the series, only the same
+ * site fails again: a loop that ignores errors then loses more records, so a client is more likely to notice. In the
+ * others, any syscall fails with even odds, which reaches the errors of a rollback.
+ */
+static void continue_series(struct crash_points *p, const struct point *at)
+{
+	struct watched_node *w = &p->node[at->node->index];
+	struct error_series *series = &w->series;
+	struct online *o = &p->online;
+	struct fault_spec spec;
+
+	if (!series->left || series->incarnation != at->node->incarnation || at->event != AT_CHANGE)
+		return;
+	if (series->site == site_of(at) && !series->was_reported) {
+		report(at, w->pair, PAIR_IGNORED, 0);
+		series->was_reported = true;
+	}
+	if (!(w->variants >> CALL_ERROR & 1) || is_past_checks(o) || o->made + 1 >= online_setting(o, "count") ||
+	    (series->stays_at_site ? series->site != site_of(at) : rng_below(&o->entry->rng, 2)))
+		return;
+	series->left--;
+	spec = variant_fault(CALL_ERROR, at, o);
+	fault_spec_put_text(&spec, "node", at->node->name);
+	online_add(o, &spec, at->c, at->place);
 }
 
 /* ---- syscalls ---- */
@@ -378,14 +434,20 @@ static bool is_at_data(struct crash_points *p, const struct point *at)
  */
 static void on_error_point(struct crash_points *p, struct point *at)
 {
-	const struct watched_node *w = &p->node[at->node->index];
+	struct watched_node *w = &p->node[at->node->index];
 	const unsigned incarnation = at->node->incarnation;
 	uint64_t position;
 
+	if (at->event == AT_SEND)
+		w->series.left = 0;
 	if (at->event == AT_SEND || at->is_output || !is_at_data(p, at))
 		return;
 	position = position_in_file(p, at);
+	continue_series(p, at);
 	at->in_recovery = incarnation != w->recovered;
+	if (at->in_recovery &&
+	    w->erred == incarnation) /* its last recovery has stopped at the error, and did no harm */
+		w->gap = MIN(w->gap, 1U);
 	if (at->in_recovery ? incarnation - w->recovered > 1 || w->erred > incarnation
 			    : w->orphans.sort != ORPHANS_NONE)
 		return;
