@@ -102,12 +102,19 @@ build() { # FUNCTION [SED_SCRIPT]
 	sed "${2:-}" "$here/races.c" >races.c
 	cc -g -pthread "-DWORK=$1" -o races races.c || exit 1
 }
+# Repeats the hunt that gave the pin, so its first failure is the pinned one. The status depends on the later runs,
+# because a race between two syscalls can also show at the line of the other one, which the pin does not accept.
+pin_accepts() { # HUNT...
+	capture "$@" -known known -json runs.json ./races
+	equal '... the pin accepts it' "$(jq -sr 'first(.[] | select(.verdict == "fail")).known' runs.json)" known/bug.pin.json
+	equal '... and no new find has its cause' "$(jq -s --slurpfile pin known/bug.pin.json \
+		'map(select((.known | not) and .causes[0].key == $pin[0].causes[0].key)) | length' finds.json)" 0
+}
 for pinned in restock order; do
 	build $pinned
-	exits 1 "a race between the syscalls of $pinned()" "${hunt[@]}" -runs 100 -until-fail ./races
+	exits 1 "a race between the syscalls of $pinned()" "${hunt[@]}" -runs 60 -until-fail ./races
 	pin_find
-	exits 0 '... the pin accepts it' "${hunt[@]}" -runs 30 -known known ./races
-	holds '... in some runs' "$(known_runs) > 0"
+	pin_accepts "${hunt[@]}" -runs 60 -until-fail
 	build "$([ $pinned = order ] && echo restock || echo order)"
 	exits 1 '... but not the same race in another function' "${hunt[@]}" -runs 100 -until-fail -known known ./races
 done
@@ -120,8 +127,7 @@ for seed in {1..40}; do # most hunts show the race with a switch first
 done
 equal 'a tick shows one of two races in one function' "$(cause)" tick
 pin_find
-exits 0 '... the pin accepts it' simrun hunt -j 1 -seed "$seed" -finds finds.json -runs 60 -known known ./races
-holds '... in some runs' "$(known_runs) > 0"
+pin_accepts simrun hunt -j 1 -seed "$seed" -finds finds.json -runs 60 -until-fail
 exits 1 '... the pin does not accept the other' "${hunt[@]}" -runs 100 -until-fail -known known ./races refund
 
 build visit /usleep/d
