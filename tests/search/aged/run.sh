@@ -30,7 +30,7 @@ hunt=(simrun hunt -j 1 -seed 1 -for 1h -runs 70 -faults crash -json runs.json)
 probe=(simrun hunt -j 1 -seed 1 -for 1h -runs 34 -faults pause:for=10ms..100ms -json runs.json)
 
 # Prints how many of the last hunt's runs had a fill.
-aged_runs() { jq -s 'map(select(.age)) | length' runs.json; }
+aged_runs() { jq -s 'map(select(.age)) | length' <runs.json; }
 # Prints the guests' variables that age the store in a run directory.
 age_of() { jq -r '[.environment[] | select(test("^SIMRUN_(FILL|AGE)="))] | join(" ")' "$1/run.json"; }
 failed_run() { find .simrun -maxdepth 1 -name 'hunt-1-*' | head -1; }
@@ -107,7 +107,7 @@ part_shrink() {
 	exits 1 'a run with a needless fill' simrun -env BUG=unsynced -env SIMRUN_FILL=99 \
 		-fault 'crash:node=db,at=4500ms,downtime=10ms' ./test.sh kv
 	exits 1 'is shrunk' simrun shrink .simrun/seed-1
-	equal 'to one without it' "age: $(age_of .simrun/seed-1.shrunk)" 'age: '
+	equal 'to one without it' "$(jq '.environment | any(test("^SIMRUN_(FILL|AGE)="))' .simrun/seed-1.shrunk/run.json)" false
 	exits 1 'a run that needs its fill' simrun -env BUG=forgets -env SEGMENT=3000 -env SIMRUN_FILL=200 \
 		-fault 'crash:node=db,event=setup_complete,lag=1s,downtime=10ms' ./test.sh list-append -rate 5 -min-ops 2
 	answers 1 'its find says what it needs' 'needs an aged store' simrun shrink seed-1

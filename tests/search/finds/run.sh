@@ -12,7 +12,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 listed=(-finds "$work/finds.json")
 hunt=(simrun hunt -timeout 2m "${listed[@]}")
 # Prints the number of finds that no pin has accepted.
-finds() { jq -s 'map(select(.known | not)) | length' "$work/finds.json"; }
+finds() { jq -s 'map(select(.known | not)) | length' <"$work/finds.json"; }
 # Prints the run directory of each new find whose cause is a missing sync of this file.
 find_dir() { # FILE
 	jq -r --arg key "durable write:$1" 'select((.known | not) and .causes[0].key == $key).run_folder' "$work/finds.json"
