@@ -49,15 +49,15 @@ bool budget_has_surplus(struct balance b)
 }
 
 /*
- * Polishing delays a find and does not change its cause. So it needs a large surplus, unless the whole explanation
- * takes so little that nobody waits for it.
+ * Polishing delays a find and does not change its cause. So it needs a large surplus, unless all explaining so far has
+ * taken so little that nobody waits for it.
  */
-bool budget_may_polish(struct balance b, uint64_t spent_us, bool search_goes_on)
+bool budget_may_polish(struct balance b, bool search_goes_on)
 {
 	constexpr uint64_t UNNOTICED_US = 1000000;
 	constexpr uint64_t SURPLUS_FACTOR = 4;
 
-	return (search_goes_on && spent_us < UNNOTICED_US) || b.explaining_us * SURPLUS_FACTOR < b.search_us;
+	return (search_goes_on && b.explaining_us < UNNOTICED_US) || b.explaining_us * SURPLUS_FACTOR < b.search_us;
 }
 
 int64_t budget_deadline_ms(int64_t for_ms)

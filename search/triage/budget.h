@@ -18,7 +18,7 @@ enum urgency {
 	URGENCY_DECIDES,
 	/* No find can have caused the failure. It gets an advance, because the search can avoid only a known cause. */
 	URGENCY_NEW,
-	URGENCY_SPARE,
+	URGENCY_SPARE, /* the failure is unclear, or an earlier find may have caused it */
 };
 
 /* What the explanation of one failed run asks of the account. */
@@ -42,11 +42,8 @@ bool budget_overtakes(struct claim later, struct claim earlier);
 bool budget_affords(struct balance b, struct claim c);
 /* Returns whether explaining has cost less than the search. Runs that only assign failures more exactly need that. */
 bool budget_has_surplus(struct balance b);
-/*
- * Returns whether an explanation that has cost `spent_us` so far may make a run that only polishes, or that tries a
- * remedy on more neighbours than verifying needs.
- */
-bool budget_may_polish(struct balance b, uint64_t spent_us, bool search_goes_on);
+/* Returns whether a run may be made that only polishes, or that tries a remedy on more neighbours than it needs. */
+bool budget_may_polish(struct balance b, bool search_goes_on);
 /* Returns the time after its start at which a hunt with this -for stops explaining failures. */
 int64_t budget_deadline_ms(int64_t for_ms);
 

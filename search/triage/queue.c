@@ -35,7 +35,7 @@ static enum urgency urgency_of(const struct exam *x)
 	}
 	if (!needs_runs || !triage_may_shrink(tr, x->t) || (may_be_accepted && !x->shrinking))
 		return URGENCY_DECIDES;
-	return is_new ? URGENCY_NEW : URGENCY_SPARE;
+	return is_new && !outcome_unclear(&x->t->res) ? URGENCY_NEW : URGENCY_SPARE;
 }
 
 /* Returns what a run like this one costs as a branch of the search's start-up, which is what most further runs are. */

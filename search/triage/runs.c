@@ -81,7 +81,7 @@ static bool may_polish(void *ctx)
 {
 	const struct exam *x = ctx;
 
-	return budget_may_polish(triage_balance(x->tr), x->job->spent.cost_us, triage_search_goes_on(x->tr));
+	return budget_may_polish(triage_balance(x->tr), triage_search_goes_on(x->tr));
 }
 
 /* ---- runs ---- */

@@ -67,12 +67,10 @@ static void the_cheaper_explanation_goes_first(void **state)
 
 static void polishing_needs_a_surplus_or_cheap_runs(void **state)
 {
-	assert_true(budget_may_polish((struct balance){}, 500 * MS, true));
-	assert_false(budget_may_polish((struct balance){}, 500 * MS, false));
-	assert_false(budget_may_polish((struct balance){.search_us = 9 * SECOND, .explaining_us = 3 * SECOND},
-				       3 * SECOND, true));
-	assert_true(budget_may_polish((struct balance){.search_us = 30 * SECOND, .explaining_us = 3 * SECOND},
-				      3 * SECOND, false));
+	assert_true(budget_may_polish((struct balance){.explaining_us = 500 * MS}, true));
+	assert_false(budget_may_polish((struct balance){.explaining_us = 500 * MS}, false));
+	assert_false(budget_may_polish((struct balance){.search_us = 9 * SECOND, .explaining_us = 3 * SECOND}, true));
+	assert_true(budget_may_polish((struct balance){.search_us = 30 * SECOND, .explaining_us = 3 * SECOND}, false));
 }
 
 static void the_overtime_is_a_quarter_or_a_minute(void **state)
