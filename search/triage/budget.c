@@ -33,11 +33,11 @@ static uint64_t advance_us(struct balance b)
 
 bool budget_affords(struct balance b, struct claim c)
 {
-	enum : uint64_t {
-		FIRST_RUNS = 16,  /* fewer seldom name a cause, and a costly failure would spend the advance on them */
-		FURTHER_RUNS = 8, /* runs of the search that came between all of its own would evict its snapshots */
-	};
-	const uint64_t runs = c.has_turn ? 1 : c.has_begun ? FURTHER_RUNS : FIRST_RUNS;
+	/* Runs of the search that came between all of its own would evict its snapshots. */
+	enum : uint64_t { FURTHER_RUNS = 8 };
+	/* A costly failure would otherwise spend the advance without a result, and the search may meet it in a cheaper run. */
+	const uint64_t first_runs = c.runs_left * 2 / 3;
+	const uint64_t runs = c.has_turn ? 1 : c.has_begun ? FURTHER_RUNS : first_runs;
 
 	return c.urgency == URGENCY_DECIDES ||
 	       b.explaining_us + runs * c.run_us <= b.search_us + (c.urgency == URGENCY_NEW ? advance_us(b) : 0);

@@ -36,8 +36,8 @@ bool budget_goes_before(struct claim a, struct claim b);
  */
 bool budget_overtakes(struct claim later, struct claim earlier);
 /*
- * Returns whether the account pays for the claim's next run. Otherwise the search goes on. An explanation begins or
- * resumes only if it can make several runs in a row.
+ * Returns whether the account pays for the claim's next run. Otherwise the search goes on. An explanation begins only if
+ * the account pays for most of it, and resumes only for several runs in a row.
  */
 bool budget_affords(struct balance b, struct claim c);
 /* Returns whether explaining has cost less than the search. Runs that only assign failures more exactly need that. */

@@ -16,6 +16,7 @@ static unsigned runs_paid(struct balance b, struct claim c)
 {
 	unsigned runs = 0;
 
+	c.runs_left = 30;
 	for (; budget_affords(b, c); runs++) {
 		b.explaining_us += c.run_us;
 		c.has_begun = c.has_turn = true;
@@ -25,12 +26,12 @@ static unsigned runs_paid(struct balance b, struct claim c)
 
 static void a_new_failure_gets_an_advance(void **state)
 {
-	const struct balance cheap = {.usual_us = 20 * MS}, costly = {.search_us = 8 * SECOND, .usual_us = SECOND};
+	const struct balance cheap = {.usual_us = 20 * MS}, costly = {.search_us = 12 * SECOND, .usual_us = SECOND};
 
 	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_NEW, .run_us = 20 * MS}), 60);
 	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_SPARE, .run_us = 20 * MS}), 0);
 	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_NEW, .run_us = 500 * MS}), 0);
-	assert_int_equal(runs_paid(costly, (struct claim){.urgency = URGENCY_NEW, .run_us = SECOND}), 18);
+	assert_int_equal(runs_paid(costly, (struct claim){.urgency = URGENCY_NEW, .run_us = SECOND}), 22);
 	assert_true(budget_affords(cheap, (struct claim){.urgency = URGENCY_DECIDES, .run_us = SECOND}));
 }
 
@@ -38,7 +39,7 @@ static void a_new_failure_gets_an_advance(void **state)
 static void the_search_keeps_its_share(void **state)
 {
 	struct balance b = {.usual_us = 2 * SECOND};
-	struct claim c = {.urgency = URGENCY_NEW, .run_us = 3 * SECOND};
+	struct claim c = {.urgency = URGENCY_NEW, .run_us = 3 * SECOND, .runs_left = 30};
 	unsigned turns = 0;
 
 	while (b.search_us + b.explaining_us < 600 * SECOND) {
