@@ -4,15 +4,15 @@
  * A node's data files are those that it opens for writing itself, or renames. They are identified by their base name,
  * because the host reuses inode numbers unpredictably, and a directory may be renamed.
  */
-#include "tracer/fault/fault_engine.h"
+#include "tracer/fault/fault_data.h"
 
 #include "arch/syscall.h"
 #include "base/mix.h"
 #include "kernel/abi/syscalls.h"
 #include "run/behaviour.h"
 #include "symptom/printed.h"
-#include "tracer/fault/fault_data.h"
 #include "tracer/fault/fault_effects.h"
+#include "tracer/fault/fault_engine.h"
 #include "tracer/fault/space/disk_space.h"
 #include "tracer/process/fail_stop.h"
 #include "tracer/process/unanswered.h"

@@ -7,6 +7,12 @@
 
 /* A step is rare if another step of its node is at least this many times as frequent. */
 enum { RARE_FACTOR = 4 };
+/* The many writes to a rarely created file get so many runs with an error in each round, and any other step gets one.
+ */
+enum { BULK_AIMS = 3 };
+
+static constexpr uint64_t ROUND = UINT64_C(1) << 40;
+static constexpr uint64_t NO_RANK = UINT64_MAX;
 
 static bool is_step(const struct event_class *cls)
 {
@@ -41,14 +47,38 @@ static uint64_t aims_key(const struct event_class *cls, bool for_errors)
 }
 
 /*
- * Returns a number that is lower for the steps that should be tried sooner. Those are the rarer ones, and the changes
- * of a directory. A restart is first tried at a rename, where a replacement of files is nearly complete.
+ * Returns the rare step that creates or renames the file of this class of writes, or nullptr. The writes of a
+ * compaction can outnumber all others, but are as hard to reach as that step.
  */
-static uint64_t order_of(const struct event_class *cls, bool for_errors)
+static const struct event_class *rare_step_of_file(const struct observed *seen, const struct event_class *writes)
 {
-	if (cls->kind == EVENT_SYNC || strstr(cls->call, "write"))
-		return 8 * cls->sampled;
-	return (!for_errors && strstr(cls->call, "rename") ? 1 : 2) * cls->sampled;
+	for (const struct event_class *cls = seen->cls; cls < seen->cls + seen->run.nclasses; cls++)
+		if (cls->node == writes->node && cls->kind == EVENT_FILE && is_step(cls) &&
+		    !strcmp(cls->text, writes->text) && (strstr(cls->call, "open") || strstr(cls->call, "rename")) &&
+		    is_rare(seen, cls))
+			return cls;
+	return nullptr;
+}
+
+/*
+ * Returns the step's rank, which is lower if it should be aimed at sooner, or NO_RANK if it is not rare. The rank is
+ * below ROUND while the step has not had its first runs. Within a round, the rarer steps and the changes of a directory
+ * come first. A restart is first tried at a rename, where a replacement of files is nearly complete.
+ */
+static uint64_t rank_of(const struct hunt_context *h, const struct event_class *cls, bool for_errors)
+{
+	const struct observed *seen = &hunt_workload(h)->seen;
+	const uint64_t aims = map_count(&h->usual->tries, aims_key(cls, for_errors));
+	const bool writes = strstr(cls->call, "write");
+	const struct event_class *file = for_errors && writes ? rare_step_of_file(seen, cls) : nullptr;
+
+	if (file && cls->sampled >= RARE_FACTOR * file->sampled)
+		return aims / BULK_AIMS * ROUND + 2 * file->sampled;
+	if (!is_rare(seen, cls))
+		return NO_RANK;
+	if (cls->kind == EVENT_SYNC || writes)
+		return aims * ROUND + 8 * cls->sampled;
+	return aims * ROUND + (!for_errors && strstr(cls->call, "rename") ? 1 : 2) * cls->sampled;
 }
 
 static int64_t earliest_ns(const int64_t *times_ns, unsigned n)
@@ -68,7 +98,7 @@ static const struct event_class *next_step(const struct hunt_context *h, uint64_
 {
 	const struct profile *p = hunt_workload(h);
 	const struct event_class *best = nullptr;
-	uint64_t least = UINT64_MAX;
+	uint64_t least = NO_RANK;
 	int64_t best_ns = INT64_MAX;
 
 	for (const struct event_class *cls = p->seen.cls; cls < p->seen.cls + p->seen.run.nclasses; cls++) {
@@ -78,10 +108,10 @@ static const struct event_class *next_step(const struct hunt_context *h, uint64_
 
 		if (!(nodes >> cls->node & 1) || !is_step(cls))
 			continue;
-		rank = (map_count(&h->usual->tries, aims_key(cls, for_errors)) << 40) + order_of(cls, for_errors);
+		rank = rank_of(h, cls, for_errors);
 		first_ns = earliest_ns(times_ns, times_in_load(p, cls, times_ns));
-		if (first_ns < INT64_MAX && (rank < least || (rank == least && first_ns < best_ns)) &&
-		    is_rare(&p->seen, cls)) {
+		if (rank != NO_RANK && first_ns < INT64_MAX &&
+		    (rank < least || (rank == least && first_ns < best_ns))) {
 			least = rank;
 			best_ns = first_ns;
 			best = cls;
@@ -94,7 +124,7 @@ bool rare_steps_are_left(const struct hunt_context *h, uint64_t nodes, bool for_
 {
 	const struct event_class *step = next_step(h, nodes, for_errors);
 
-	return step && !map_count(&h->usual->tries, aims_key(step, for_errors));
+	return step && rank_of(h, step, for_errors) < ROUND;
 }
 
 bool rare_steps_aim(struct hunt_context *h, struct recipe *t, uint64_t nodes, bool for_errors)

@@ -8,7 +8,7 @@
 
 #include "search/hunt/context.h"
 
-/* Returns whether one of these nodes has a rare step at which no run has been aimed for this purpose. */
+/* Returns whether one of these nodes has a rare step that has not had its first runs for this purpose. */
 bool rare_steps_are_left(const struct hunt_context *h, uint64_t nodes, bool for_errors);
 /*
  * Makes the run repeat the run without faults until just before the rare step of these nodes that has been aimed at

@@ -322,6 +322,18 @@ static enum pair_family next_family(const struct storage_search *ss)
 	return pair_list_untried(ss->guide, PAIR_STOP) > ss->unreached_stops ? PAIR_STOP : PAIR_FAMILIES;
 }
 
+/*
+ * Returns the most pairs that the run may take while there are untried ones. Small runs take few, because failures are
+ * then likely, and a chain of faults is costly to explain. A cluster's handovers leave room for few pairs anyway.
+ */
+static int64_t most_pairs(const struct storage_search *ss, const struct recipe *t)
+{
+	if (owns_errors(ss))
+		return (int64_t)recipe_by_size(t, ERRORS_MIN, ERRORS_MAX);
+	return ss->h->profile.replicas || ss->h->focus ? PAIRS_MAX
+						       : (int64_t)recipe_by_size(t, PAIRS_MIN + 1, PAIRS_MAX);
+}
+
 static void put_counts(const struct storage_search *ss, struct draft *d, struct fault_spec *spec)
 {
 	const unsigned kind = kind_named(targets_of(d->h, d->profile, "power") ? "power" : "crash");
@@ -343,7 +355,7 @@ static void put_counts(const struct storage_search *ss, struct draft *d, struct 
 		fault_spec_put(spec, "pairs", fault_spec_number(spec, "count"));
 		return;
 	} else {
-		const int64_t most = owns_errors(ss) ? ERRORS_MAX : PAIRS_MAX;
+		const int64_t most = most_pairs(ss, d->trial);
 
 		fault_spec_put(spec, "pairs", MIN(MIN(ss->pairs_each, most), (int64_t)d->restarts_left));
 	}

@@ -305,6 +305,15 @@ static bool repeats_pair(struct crash_points *p, const struct point *at, uint64_
 	return is_chosen && (!p->takes_errors || map_count(&p->tries, key) <= 1 + p->met_tries / p->met.len);
 }
 
+/* Returns whether the entry has begun directly before this syscall. It then takes a pair there, even a tried one. */
+static bool is_aimed_at(const struct online *o, const struct point *at)
+{
+	const struct sim *s = at->c->sim;
+
+	return sim_elapsed_ns(s) - o->history.from_ns <= s->cfg->call_cost_ns &&
+	       run_has(s->cfg, BEHAVIOUR_PAIRS_OF_ALL_ERRORS);
+}
+
 /* Takes the point's first pair, if that is due. `site` identifies the syscall and its file. */
 static void on_point(struct crash_points *p, const struct point *at, uint64_t site, bool may_inject)
 {
@@ -317,7 +326,7 @@ static void on_point(struct crash_points *p, const struct point *at, uint64_t si
 	const struct choice best = least_tried(p, at, site, cls);
 	const unsigned fault = o->made + 1;
 
-	if (best.variant == VARIANTS || (best.rank && !repeats_pair(p, at, cls, best.key)))
+	if (best.variant == VARIANTS || (best.rank && !is_aimed_at(o, at) && !repeats_pair(p, at, cls, best.key)))
 		return;
 	/* Half of the run's pairs are kept for untried ones, which may come late. */
 	if (!may_inject || (best.rank && 2 * p->pairs_left <= online_setting(o, "pairs")) ||
