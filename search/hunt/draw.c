@@ -35,7 +35,6 @@ enum test_sort {
 
 /* The generators of a family find similar bugs, and so have the same weight. */
 enum generator_family {
-	FAMILY_TOUR,         /* single faults of the usual kinds, whose failures are the cheapest to explain */
 	FAMILY_CRASH_POINTS, /* restarts at chosen syscalls */
 	FAMILY_DISK_ERRORS,  /* failed reads, writes and syncs at chosen syscalls */
 	FAMILY_CHAINS,       /* many restarts or outages in one run */
@@ -55,7 +54,6 @@ enum generator_family {
 /* clang-format off */
 static const double weights[FAMILIES][TEST_SORTS] = {
 	/*                       cluster  application  store  program */
-	[FAMILY_TOUR]         = {4,       8,           24,    8},
 	[FAMILY_CRASH_POINTS] = {112,     112,         112,   4},
 	[FAMILY_DISK_ERRORS]  = {16,      32,          80,    4},
 	[FAMILY_CHAINS]       = {96,      6,           48,    6},
@@ -84,7 +82,7 @@ static const struct row {
 	enum joins joins;
 	const char *what; /* its name in the list of what was not tested; NULL: it reports that itself, or never */
 } table[] = {
-	{&tour_generator, FAMILY_TOUR, NEVER, "single faults of the usual kinds"},
+	{&tour_generator, FAMILY_OTHER_FAULTS, NEVER, "single faults of the usual kinds"},
 	{&kept_generator, FAMILY_OTHER_FAULTS, NEVER, NULL},
 	{&storage_generator, FAMILY_CRASH_POINTS, SOMETIMES, "crash points"},
 	{&error_generator, FAMILY_DISK_ERRORS, RARELY, "disk errors at single syscalls"},

@@ -73,7 +73,7 @@ static uint64_t rank_of(const struct hunt_context *h, const struct event_class *
 	const struct event_class *file = for_errors && writes ? rare_step_of_file(seen, cls) : nullptr;
 
 	if (file && cls->sampled >= RARE_FACTOR * file->sampled)
-		return aims / BULK_AIMS * ROUND + 2 * file->sampled;
+		return aims / BULK_AIMS * ROUND + 3 * file->sampled;
 	if (!is_rare(seen, cls))
 		return NO_RANK;
 	if (cls->kind == EVENT_SYNC || writes)

@@ -38,7 +38,8 @@ syncs_again() { # SERVER
 	answers 1 "$1: a default hunt finds a second fsync after a failed one" 'a key is lost' \
 		"${hunt[@]}" -runs 60 bash test.sh "$1" again
 	find=$(last_find)
-	equal "$1: it needs the failed fsync and a restart" "$(fired "$find" '.kind == "fsync-error"')" '[false,true]'
+	# The restart may be a fault, or the one with which simrun follows a disk error.
+	equal "$1: it needs the failed fsync" "$(fired "$find" '.kind | select(. == "fsync-error")')" '["fsync-error"]'
 	equal "$1: the restart evicts the failed page" "$(fired "$find" '.evict // empty')" '["restart"]'
 	succeeds "$1: -disk-error leaves out the failed fsync too" "${hunt[@]}" -runs 40 -faults -disk-error bash test.sh "$1" again
 	succeeds "$1: a store that exits instead passes" "${hunt[@]}" -runs 40 bash test.sh "$1" exits
