@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
+#include "judge/outcome.h"
 #include "run/behaviour.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/config/plan/lasting.h"
@@ -25,11 +26,23 @@ bool plan_may_outlast_client(const struct plan *plan)
 	return plan_lasting(plan, LASTS_RETRIES);
 }
 
+bool fault_is_long_outage(const struct fault_spec *f)
+{
+	return f->may_exhaust_client == EXHAUSTS_BY_LENGTH || f->may_exhaust_client == EXHAUSTS_IN_TOUR;
+}
+
 bool is_workload(const struct run_config *cfg, const char *node)
 {
 	const struct program *program = scenario_find(cfg->scenario, node);
 
 	return program && program->role == ROLE_WORKLOAD;
+}
+
+/* Returns whether the driver or a workload has failed, and not by a defect such as a bad access to memory. */
+static bool is_of_client(const struct run_config *cfg, const struct failure *f)
+{
+	return (!failure_is_of_system(f) || is_workload(cfg, f->node)) && !formats_is_defect(f->symptom) &&
+	       !json_object_get(f->symptom, "ended_ns");
 }
 
 /*
@@ -44,8 +57,7 @@ enum client_end client_end_of(const struct run_config *cfg, const struct run_res
 	if ((res->cls != CLASS_EXIT && res->cls != CLASS_ASSERT) || *res->violation.summary)
 		return end;
 	all = failures_of(res);
-	if (all.n == 1 && (!failure_is_of_system(all.v) || is_workload(cfg, all.v->node)) &&
-	    !formats_is_defect(all.v->symptom) && !json_object_get(all.v->symptom, "ended_ns"))
+	if (all.n == 1 && is_of_client(cfg, all.v))
 		end = json_flag_at(all.v->symptom, "outage_error") ? END_AT_OUTAGE_ERROR : END_AT_CHECK;
 	failures_clear(&all);
 	return end;
@@ -72,7 +84,8 @@ static bool was_error_injected(const struct run_result *res, const struct plan *
 	const bool met_fault = res->gave_up == GAVE_UP_UNANSWERED || res->gave_up == GAVE_UP_AT_ERROR;
 
 	plan_each(entry, applied)
-		if (entry->spec.may_exhaust_client && entry->spec.may_exhaust_client != EXHAUSTS_BY_LENGTH &&
+		if ((entry->spec.may_exhaust_client == EXHAUSTS_AT_LINK ||
+		     entry->spec.may_exhaust_client == EXHAUSTS_BY_NUMBER) &&
 		    !fault_lasts(&entry->spec) && precedes_failure(entry, res) &&
 		    (met_fault || failure_time(res) <= last_effect_ns(entry)))
 			return true;
@@ -81,7 +94,7 @@ static bool was_error_injected(const struct run_result *res, const struct plan *
 
 static bool is_long_outage(const struct plan_entry *entry, const struct run_result *res)
 {
-	return entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH && precedes_failure(entry, res);
+	return fault_is_long_outage(&entry->spec) && precedes_failure(entry, res);
 }
 
 /*
@@ -126,16 +139,50 @@ static enum giving_up judge_client(const struct run_result *res, enum client_end
 	return outage || res->out_of_patience ? GIVING_UP_POSSIBLE : GIVING_UP_NO;
 }
 
+/*
+ * Returns whether the driver has failed, and the symptom only quotes a server that has exited with an outage's error.
+ * A server with a restart policy may do that for as long as its dependency is down.
+ */
+static bool quotes_restarted_server(const struct run_result *res)
+{
+	struct failures all = failures_of(res);
+	const bool quotes = res->cls == CLASS_EXIT && !*res->violation.summary && all.n == 1 &&
+			    !strcmp(json_text_at(all.v->symptom, "source"), "last_words") &&
+			    json_object_get(all.v->symptom, "ended_ns") && json_flag_at(all.v->symptom, "outage_error");
+
+	failures_clear(&all);
+	return quotes;
+}
+
+/* Returns whether the run ended while an outage of the tour kept its node down, and had done so for longer than usual. */
+static bool ends_in_tour_outage(const struct run_result *res, const struct plan *applied, int64_t end_ns)
+{
+	plan_each(entry, applied) {
+		const int64_t endured_ns = end_ns - plan_fired_at(entry);
+
+		if (entry->spec.may_exhaust_client == EXHAUSTS_IN_TOUR && precedes_failure(entry, res) &&
+		    endured_ns > USUAL_OUTAGE_NS && endured_ns <= fault_spec_duration(&entry->spec))
+			return true;
+	}
+	return false;
+}
+
 enum giving_up giving_up_of(const struct run_config *cfg, const struct run_result *res)
 {
-	const enum client_end end = cfg->giving_up == GIVING_UP_FAILS ? END_NOT_BY_CLIENT : client_end_of(cfg, res);
-	enum giving_up answer;
+	enum giving_up answer = GIVING_UP_NO;
+	enum client_end end;
 	struct plan applied;
 
-	if (end == END_NOT_BY_CLIENT || *res->stayed_down)
+	if (cfg->giving_up == GIVING_UP_FAILS || verdict_status(res->cls) != STATUS_FAIL || *res->stayed_down)
 		return GIVING_UP_NO;
+	end = client_end_of(cfg, res);
 	plan_from_result(&applied, &res->plan);
-	answer = judge_client(res, end, &applied);
+	if (end != END_NOT_BY_CLIENT && ends_in_tour_outage(res, &applied, failure_time(res)))
+		answer = GIVING_UP_CERTAIN;
+	else if (end != END_NOT_BY_CLIENT)
+		answer = judge_client(res, end, &applied);
+	else if (quotes_restarted_server(res) && ends_in_tour_outage(res, &applied, res->virtual_ns))
+		answer = GIVING_UP_CERTAIN;
 	plan_clear(&applied);
 	return answer == GIVING_UP_POSSIBLE && cfg->giving_up == GIVING_UP_CONFIRMED ? GIVING_UP_CERTAIN : answer;
 }
@@ -154,19 +201,64 @@ bool fails_for_missing_retry(const struct run_config *cfg, const struct run_resu
 	return is_harmful;
 }
 
+static void remove_verdict(struct run_result *res)
+{
+	res->cls = CLASS_INCONCLUSIVE;
+	res->gave_up = GAVE_UP_NOT; /* that is a missing retry */
+	res->missing_retry = false;
+	*res->group = *res->last_line = 0;
+	buf_reset(&res->symptoms);
+}
+
 void giving_up_apply(struct run_result *res)
 {
 	struct failures all = failures_of(res);
 
 	ENSURE(all.n);
-	res->cls = CLASS_INCONCLUSIVE;
+	remove_verdict(res);
 	res->out_of_retries = true;
-	res->gave_up = GAVE_UP_NOT; /* that is a missing retry */
-	res->missing_retry = false;
 	snprintf(res->message, sizeof res->message, "gave up after its retries: %.400s", all.v->text);
-	*res->group = *res->last_line = 0;
-	buf_reset(&res->symptoms);
 	buf_adds(&res->hints,
 		 "a correct client may give up; to test what follows, catch the error and call simrun quiet\n");
 	failures_clear(&all);
+}
+
+/* Returns whether the node has failed, and nothing else but the clients that needed it. */
+static bool is_only_failed_server(const struct run_config *cfg, const struct run_result *res, const char *node)
+{
+	struct failures all = failures_of(res);
+	bool has_failed = !strcmp(res->stayed_down, node);
+	bool has_others = *res->violation.summary || (*res->stayed_down && !has_failed);
+
+	for (const struct failure *f = all.v; f < all.v + all.n; f++) {
+		has_failed |= !strcmp(f->node, node);
+		has_others |= strcmp(f->node, node) != 0 && !is_of_client(cfg, f);
+	}
+	failures_clear(&all);
+	return has_failed && !has_others;
+}
+
+void giving_up_on_dependency(const struct run_config *cfg, struct run_result *res)
+{
+	struct plan applied;
+
+	if (cfg->giving_up == GIVING_UP_FAILS || verdict_status(res->cls) != STATUS_FAIL)
+		return;
+	plan_from_result(&applied, &res->plan);
+	plan_each(entry, &applied) {
+		const char *node = plan_target(entry);
+
+		if (entry->spec.may_exhaust_client != EXHAUSTS_BY_LOSS || !fault_kind_has(entry->spec.kind, "policy") ||
+		    !plan_had_effect(entry) || !node || !is_only_failed_server(cfg, res, node))
+			continue;
+		remove_verdict(res);
+		outcome_make_clear(res);
+		*res->stayed_down = 0;
+		res->keeps_exiting = false;
+		res->unmeasured_exit = 0;
+		snprintf(res->message, sizeof res->message, "the dependency %s did not recover from its power loss", node);
+		buf_adds(&res->hints, "if the test's set-up does not sync the dependency's files, add -durable setup\n");
+		break;
+	}
+	plan_clear(&applied);
 }

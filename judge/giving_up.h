@@ -35,7 +35,14 @@ enum giving_up giving_up_of(const struct run_config *cfg, const struct run_resul
 bool fails_for_missing_retry(const struct run_config *cfg, const struct run_result *res);
 /* Turns the failed run into one without a verdict. */
 void giving_up_apply(struct run_result *res);
+/*
+ * Takes the verdict from a failed run if a dependency has not recovered from a power loss that a hunt chose. The
+ * dependency's own recovery is not under test.
+ */
+void giving_up_on_dependency(const struct run_config *cfg, struct run_result *res);
 
+/* Returns whether a hunt has chosen the fault as an outage that outlasts the program's timeouts. */
+bool fault_is_long_outage(const struct fault_spec *f);
 bool is_workload(const struct run_config *cfg, const char *node);
 /* Returns how the driver or a workload has failed, if that is the run's only failure. */
 enum client_end client_end_of(const struct run_config *cfg, const struct run_result *res);

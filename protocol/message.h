@@ -20,6 +20,13 @@ enum operation_kind {
 	OPERATION_KINDS,
 };
 
+/* What a write has to do with a transaction of SQL. dialogue_follow() decides that. */
+enum transaction_step {
+	TRANSACTION_NONE,
+	TRANSACTION_IS_OPEN, /* the write is a reply, and its request takes effect only at a later commit */
+	TRANSACTION_COMMITS, /* the write commits a transaction that has changed data */
+};
+
 /* What a request asks for, without its values. Its later writes keep only `key`, `changes` and `name`. */
 struct request_operation {
 	enum operation_kind kind;
@@ -27,6 +34,7 @@ struct request_operation {
 	uint64_t key;   /* equal for equal operations; 0: unknown */
 	char name[64];  /* printable ASCII without secrets, such as "POST /charges" or "UPDATE orders"; or empty */
 	char regex[96]; /* for a trigger, if the first words do not name the operation; or empty */
+	enum transaction_step transaction;
 };
 
 enum decoded_role {

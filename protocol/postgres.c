@@ -283,6 +283,7 @@ static void describe_request(struct decoder *d, struct decoder_stream *s, char t
 	else
 		return;
 	op.key = mix_word(op.key, (uint64_t)type);
+	op.changes &= type != 'P'; /* only the Bind that follows makes the statement run */
 	decoder_operation(d, &op);
 }
 

@@ -13,7 +13,7 @@ enum { BRIEF_LINES = 9, EXPLORED_LEAST = 3 };
 /* How many of the functions that never ran a pass names, and how many it does with -v. */
 enum { UNREACHED_NAMED = 3, UNREACHED_LISTED = 20 };
 
-#define ROW(label) FORM(label, .column = sizeof "survived:", .fit = CONSOLE_WRAP)
+#define ROW(label) FORM(label, .column = sizeof "explored:", .fit = CONSOLE_WRAP)
 #define ITEM FORM(.indent = 2, .fit = CONSOLE_WRAP)
 
 /* ---- the short form ---- */
@@ -32,11 +32,7 @@ static unsigned sort_of(unsigned kind)
 	return !strcmp(fault_kinds[kind].name, "power") ? POWER_LOSSES : GROUPS + fault_kinds[kind].group;
 }
 
-/*
- * Appends the "survived:" lines of a hunt's report: the counts of the faults that had an effect in passing runs, and
- * the longest outages.
- */
-static void add_survived(const struct reporter *r, struct console_text *out)
+void reporter_pass_survived(const struct reporter *r, struct buf *out)
 {
 	static const char *const nouns[][2] = {
 		[CRASHES] = {"crash", "crashes"},
@@ -66,12 +62,28 @@ static void add_survived(const struct reporter *r, struct console_text *out)
 	if (r->pass.aged_runs)
 		buf_addf(&text, "%s%" PRIu64 " run%s with an aged store", text.len ? ", " : "", r->pass.aged_runs,
 			 r->pass.aged_runs == 1 ? "" : "s");
-	outages_text(&r->reach.outages, text.len ? "; " : "", &text);
 	if (text.len)
-		console_add(out, ROW("survived:"), "%s", text.data);
-	if (text.len && r->pass.outage)
-		console_add(out, ROW(NULL), "%s", r->pass.outage);
+		buf_addf(out, "survived: %s", text.data);
 	buf_clear(&text);
+}
+
+/* Appends the "limits:" lines: the share of the faults at writes that were tested, and the longest outages. */
+static void add_limits(const struct reporter *r, struct console_text *out)
+{
+	struct buf lines[3] = {};
+	const char *label = "limits:";
+
+	requests_text_share(&r->reach.requests, &lines[0]);
+	outages_text(&r->reach.outages, "", &lines[1]);
+	if (r->pass.outage && !lines[1].len)
+		buf_adds(&lines[2], r->pass.outage);
+	for (size_t i = 0; i < ARRAY_LEN(lines); i++) {
+		if (lines[i].len) {
+			console_add(out, ROW(label), "%s", lines[i].data);
+			label = nullptr;
+		}
+		buf_clear(&lines[i]);
+	}
 }
 
 /*
@@ -144,7 +156,7 @@ void reporter_pass_brief(const struct reporter *r, struct console_text *out)
 	struct console_text head = {0}, tail = {0};
 	size_t used;
 
-	add_survived(r, &head);
+	add_limits(r, &head);
 	availability_text(&r->availability, &head);
 	unreached_text(&r->reach.unreached, UNREACHED_NAMED, &tail);
 	add_untested(r, &tail);
@@ -239,6 +251,10 @@ void reporter_pass_lists(const struct reporter *r, struct console_text *out)
 	reach_text_counts(reach, true, &text);
 	add_line(out, &text);
 	unreached_text(&reach->unreached, UNREACHED_LISTED, out);
+	requests_text_share(&reach->requests, &text);
+	add_line(out, &text);
+	reporter_pass_survived(r, &text);
+	add_line(out, &text);
 	outages_text(&reach->outages, "", &text);
 	add_line(out, &text);
 	add_errors(out, &reach->unnoticed, EXCUSE_NONE, "exceptions that the test did not notice");

@@ -77,6 +77,8 @@ struct tool {
 	int (*control)(struct tool *t, const struct node_order *order, struct err *e);
 	/* Returns for how long a check must wait for an action before it asks again, or 0. */
 	int64_t (*action_delay_ns)(struct tool *t);
+	/* Returns for how long a quiet period must wait for the restart of a node, or 0. NULL like the above. */
+	int64_t (*outage_delay_ns)(struct tool *t);
 	uint64_t random;
 	struct tool_state state;
 

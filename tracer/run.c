@@ -556,6 +556,7 @@ static void judge_and_describe(struct sim *s)
 	s->res->missing_retry = fails_for_missing_retry(s->cfg, s->res);
 	if (giving_up_of(s->cfg, s->res) == GIVING_UP_CERTAIN)
 		giving_up_apply(s->res);
+	giving_up_on_dependency(s->cfg, s->res);
 	leftovers_result(s);
 }
 

@@ -293,6 +293,12 @@ static int quiet(struct tool *t, int argc, char **argv, struct err *e)
 		return err_set(e, 0, "expected simrun quiet DURATION");
 	if (duration_parse(argv[0], &ns, e) < 0)
 		return -1;
+	/* The quiet period would end an outage with quiet=wait, so it begins only after that outage. */
+	t->sleep_ns = t->outage_delay_ns ? t->outage_delay_ns(t) : 0;
+	if (t->sleep_ns) {
+		t->action = TOOL_SLEEP;
+		return 0;
+	}
 	/* After a wait for an action, the quiet period begins again. */
 	if (t->state.done == TOOL_BEGIN || !t->action_delay_ns(t)) {
 		member(&t->message, "simrun", "quiet");

@@ -22,6 +22,8 @@ static const struct {
 	[REQUEST_CRASH] = {"crash", "The client or the server crashes at this request."},
 	[REQUEST_RETRIES] = {"until it gives up", "Each retry meets the fault too."},
 	[REQUEST_LONG_SILENCE] = {"long silence", "The silence outlasts simrun quiet."},
+	[REQUEST_LONG_OUTAGE] = {"long outage", "The server crashes at this request, and stays down for up to minutes."},
+	[REQUEST_DATA_LOST] = {"data lost", "The dependency replies, and then loses what it has not synced."},
 };
 
 static int by_link(const struct request_row *a, const struct request_row *b)
@@ -87,6 +89,24 @@ void requests_untested_writes(const struct request_table *t, struct strvec *out)
 					    tried ? names.data : "all");
 			buf_clear(&names);
 		}
+}
+
+void requests_text_share(const struct request_table *t, struct buf *out)
+{
+	unsigned writes = 0, possible = 0, passed = 0;
+
+	for (const struct request_row *row = t->v; row < t->v + t->n; row++) {
+		const unsigned before = possible;
+
+		for (enum request_fault f = 0; row->writes && f < REQUEST_FAULTS; f++) {
+			possible += row->cell[f].is_possible;
+			passed += row->cell[f].is_possible && row->cell[f].passed;
+		}
+		writes += possible > before;
+	}
+	if (possible)
+		buf_addf(out, "%u of %u faults at %u write request%s were tested (%u%%)", passed, possible, writes,
+			 writes == 1 ? "" : "s", 100 * passed / possible);
 }
 
 static bool has_unknown_writes(const struct request_table *t, const struct request_row *first_of_link)

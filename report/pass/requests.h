@@ -16,6 +16,8 @@ enum request_fault {
 	REQUEST_CRASH,
 	REQUEST_RETRIES,
 	REQUEST_LONG_SILENCE,
+	REQUEST_LONG_OUTAGE,
+	REQUEST_DATA_LOST,
 	REQUEST_FAULTS,
 };
 
@@ -63,6 +65,11 @@ void request_cell_count(struct request_cell *cell, uint64_t run, bool passed);
  * faults under which no run has passed. Fully tested requests are skipped, and the least tested come first.
  */
 void requests_untested_writes(const struct request_table *t, struct strvec *out);
+/*
+ * Appends which share of the possible faults at writes some run has passed, such as "12 of 40 faults at 5 writes were
+ * tested (30%)". Appends nothing if no write can get a fault.
+ */
+void requests_text_share(const struct request_table *t, struct buf *out);
 /* Names the links whose writes simrun cannot recognise. Appends one printable line without its newline, or nothing. */
 void requests_text_unknown_writes(const struct request_table *t, struct buf *out);
 /* Appends the page's section with the table of requests and the outages, or nothing if both are empty. */

@@ -333,8 +333,13 @@ static void describe_page(struct reporter *r, const struct reach *reach)
 	reach_html(reach, &page->reached);
 	if (page->next_draft_ms || !document_count(d, FIND_NEW)) {
 		const struct explored explored = reach_explored(reach, &r->pass.explored);
+		struct buf survived = {};
 
 		explored_html(&explored, &page->explored);
+		reporter_pass_survived(r, &survived);
+		if (survived.len) /* it has only fixed words and numbers */
+			buf_addf(&page->explored, "<p id=\"survived\">%s</p>\n", survived.data);
+		buf_clear(&survived);
 	}
 }
 

@@ -256,11 +256,11 @@ const struct fault_kind fault_kinds[] = {
 	},
 	{
 		.name = "resolve", .group = FAULT_NETWORK, .level = LEVEL_HEAVY, .flags = KIND_CALL | KIND_WINDOW | KIND_OWN_CALLS,
-		.help = "host name lookups fail: /etc/hosts is missing and no name server answers",
+		.help = "host name lookups fail: /etc/hosts lacks the other nodes and no name server answers",
 		.phrase = "{call:name resolution} fails{p}{for}",
 		.params = {WHOSE, CHANCE(50, 100, 100, "how likely each"), FOR(50 * MS, 20 * SEC, VCLOCK_NEVER), LOOKUPS},
 		.effects = {EFFECT_CALLS_FAILED, EFFECTS},
-		.calls = "open+openat+openat2+connect+sendto+sendmsg+sendmmsg+write+writev",
+		.calls = "open+openat+openat2+stat+newfstatat+statx+connect+sendto+sendmsg+sendmmsg+write+writev",
 		.weight = 1, .need = NEED_LOOKUPS,
 	},
 

@@ -37,23 +37,24 @@ static int set_text(char **to, const char *name, const char *value, struct err *
 
 const char *exhaustion_name(enum exhaustion exhaustion)
 {
-	static const char *const names[] = {"", "client-link", "dense", "long-outage"};
+	static const char *const names[] = {"", "client-link", "dense", "long-outage", "tour-outage", "lost-data"};
 
 	return names[exhaustion];
 }
 
 static int set_exhaustion(struct fault_spec *f, const char *value, struct err *e)
 {
-	for (f->may_exhaust_client = EXHAUSTS_BY_LENGTH; f->may_exhaust_client; f->may_exhaust_client--)
+	for (f->may_exhaust_client = EXHAUSTIONS - 1; f->may_exhaust_client; f->may_exhaust_client--)
 		if (!strcmp(value, exhaustion_name(f->may_exhaust_client)))
 			return 0;
-	return err_set(e, 0, "invalid may_exhaust_client '%s'; expected client-link, dense or long-outage", value);
+	return err_set(e, 0, "invalid may_exhaust_client '%s'; expected client-link, dense, long-outage, tour-outage or lost-data",
+		       value);
 }
 
 /* Returns the exhaustion with which an id begins. The text of a fault, as in -fault and pins, has it only there. */
 static enum exhaustion exhaustion_in_id(const char *id)
 {
-	for (enum exhaustion x = EXHAUSTS_AT_LINK; x <= EXHAUSTS_BY_LENGTH; x++) {
+	for (enum exhaustion x = EXHAUSTS_AT_LINK; x < EXHAUSTIONS; x++) {
 		const size_t length = strlen(exhaustion_name(x));
 
 		if (!strncmp(id, exhaustion_name(x), length) && id[length] == '-')
@@ -117,8 +118,11 @@ static int set_quiet(struct fault_spec *f, const char *value, struct err *e)
 {
 	if (!fault_kind_restarts_nodes(f->kind))
 		return err_set(e, 0, "only a fault with a downtime has this setting; remove it");
-	if (strcmp(value, "restart") != 0)
-		return err_set(e, 0, "invalid value '%s'; expected restart", value);
+	f->delays_quiet = !strcmp(value, "wait");
+	if (!f->delays_quiet && strcmp(value, "restart") != 0)
+		return err_set(e, 0, "invalid value '%s'; expected restart or wait", value);
+	if (f->delays_quiet && !fault_kind_has(f->kind, "downtime"))
+		return err_set(e, 0, "only a fault with the setting downtime can be waited for; expected restart");
 	f->restarts_when_quiet = true;
 	return 0;
 }
@@ -425,7 +429,7 @@ static void each_field(const struct fault_spec *f, field_fn *fn, void *ctx)
 		fn(ctx, "when", b.data);
 	}
 	if (f->restarts_when_quiet)
-		fn(ctx, "quiet", "restart");
+		fn(ctx, "quiet", f->delays_quiet ? "wait" : "restart");
 	buf_clear(&b);
 }
 

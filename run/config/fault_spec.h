@@ -24,6 +24,9 @@ enum exhaustion {
 	EXHAUSTS_AT_LINK,   /* the fault hits a link that carries only the test's own requests */
 	EXHAUSTS_BY_NUMBER, /* it is one of the many faults of a dense run */
 	EXHAUSTS_BY_LENGTH, /* it is an outage that outlasts the program's timeouts */
+	EXHAUSTS_IN_TOUR,   /* it is such an outage in the tour of a service, which repeats a shorter one */
+	EXHAUSTS_BY_LOSS,   /* it is a dependency's power loss, after which that node may be unable to start */
+	EXHAUSTIONS,
 };
 
 /* Returns the word for it in a plan, which also begins the fault's id; or "" for EXHAUSTS_NO_CLIENT. */
@@ -44,6 +47,7 @@ struct fault_spec {
 	bool has_order;         /* before or after is said */
 	bool after;
 	bool restarts_when_quiet; /* quiet=restart: a quiet period ends the downtime */
+	bool delays_quiet; /* with restarts_when_quiet, quiet=wait: simrun quiet first waits for the restart */
 };
 
 /* Its trigger is the syscall that call= selects. A kind that acts on syscalls is then active from the start. */

@@ -449,7 +449,7 @@ static bool add_quoted_data(const struct sentence *s)
 	struct buf text = {0};
 	const json_t *message;
 
-	if (!strcmp(s->f->trigger.text, DATA_ANY) ||
+	if (!strcmp(s->f->trigger.text, DATA_ANY) || s->f->trigger.request ||
 	    !(message = conversation_quote_trigger(s->events, s->f->id, &text)))
 		return false;
 	add_source(s, is_single ? json_text_at(message, "from") : "a program");
@@ -470,7 +470,10 @@ static void add_data(const struct sentence *s)
 	const struct fault_trigger *t = &s->f->trigger;
 
 	add_source(s, "a program");
-	if (strcmp(t->text, DATA_ANY) != 0) {
+	if (t->request) {
+		buf_addf(s->out, "%s \"%s\"%s", t->is_reply ? "answers" : "sends", t->request,
+			 t->position ? " as " : "");
+	} else if (strcmp(t->text, DATA_ANY) != 0) {
 		buf_adds(s->out, "sends \"");
 		add_expression(s->out, t->text);
 		buf_adds(s->out, t->position ? "\" as " : "\"");
@@ -484,7 +487,7 @@ static void add_data(const struct sentence *s)
 	}
 	if (t->size)
 		buf_addf(s->out, " of %" PRIu64 " byte%s", t->size, t->size == 1 ? "" : "s");
-	add_nodes(s->out, " to ", s->f->peer);
+	add_nodes(s->out, t->is_reply ? " from " : " to ", s->f->peer);
 }
 
 static void add_cue(const struct sentence *s)

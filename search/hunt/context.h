@@ -63,6 +63,7 @@ struct hunt_context {
 	bool is_expensive;            /* it had EXPENSIVE_RUN_CALLS syscalls or more */
 	bool has_long_startup;        /* its start-up has a known end, and is a good part of its cost */
 	bool spares_startup;          /* faults could fire during start-up, but most runs get none there */
+	uint64_t toured_nodes;        /* a bit for each node that gets its long outages in the tour of a service */
 	bool has_hooks;       /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
 	bool has_jvm;         /* one such runtime was a JVM */
 	bool has_untuned_jvm; /* see struct store_profile */

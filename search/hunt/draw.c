@@ -170,7 +170,7 @@ static enum work work_of(const struct draw *d, unsigned row, const struct recipe
 	const bool is_allowed = draw_admits(d, row) && !(d->without >> row & 1);
 	const enum work work = is_allowed ? generator_at(row)->work(d->self[row], t) : WORK_NONE;
 
-	ENSURE(work < ARRAY_LEN(work_factors));
+	ENSURE(work < ARRAY_LEN(work_factors) || (work == WORK_SCHEDULED && !t->lead));
 	return work;
 }
 
@@ -212,13 +212,18 @@ static void credit_shares(struct draw *d, double cost)
 /*
  * Chooses the run's lead, that is, its main generator, and returns its index in table[]; or -1 if none has anything to
  * try. It recomputes each generator's share of the hunt, and takes the one that is furthest behind its share. That one
- * is charged for a usual run at once, so that parallel runs get different leads.
+ * is charged for a usual run at once, so that parallel runs get different leads. A scheduled run is outside the shares.
  */
-static int take_lead(struct draw *d, const struct recipe *t)
+static int take_lead(struct draw *d, struct recipe *t)
 {
 	double total = 0;
 	int lead = -1;
 
+	for (int row = 0; row < GENERATORS; row++)
+		if (work_of(d, (unsigned)row, t) == WORK_SCHEDULED) {
+			t->is_scheduled = true;
+			return row;
+		}
 	for (unsigned row = 0; row < GENERATORS; row++)
 		total += d->share[row] = weight_of(d, row, t);
 	if (total == 0)
@@ -363,7 +368,7 @@ void draw_learn(struct draw *d, const struct recipe *t, const struct run_result 
 	for (unsigned row = 0; row < GENERATORS; row++) {
 		double excess;
 
-		if (generator_at(row) != t->lead)
+		if (generator_at(row) != t->lead || t->is_scheduled)
 			continue;
 		excess = relative_cost(d, t->lead->cost ? t->lead->cost(d->self[row], t, res) : calls) - 1;
 		d->credit[row] -= excess;

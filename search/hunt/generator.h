@@ -32,6 +32,7 @@ enum work {
 	WORK_NEW,    /* it has something untried, or chooses at random and never runs out */
 	WORK_EARLY,  /* the choice is from a short list, or an earlier result or an option points to it */
 	WORK_URGENT, /* even the shortest hunt should try the choice, as when the user or a retested find names it */
+	WORK_SCHEDULED, /* the run belongs to a fixed schedule of the generator, which leads it without using its share */
 };
 
 /*

@@ -5,6 +5,7 @@
 #include "base/text.h"
 #include "engine/threads/result.h"
 #include "engine/threads/stall.h"
+#include "judge/giving_up.h"
 #include "run/config/plan/setup_time.h"
 #include "run/config/switch_spec.h"
 #include "vclock/clock.h"
@@ -163,7 +164,7 @@ unsigned recipe_growth(const struct recipe *t, int64_t load_ns)
 			added_ns = MAX(added_ns, fault_spec_number(&entry->spec, "by"));
 		else if (entry->spec.kind->effects[0] == EFFECT_LOADS_CHANGED)
 			times = MAX(times, fault_spec_number(&entry->spec, "times"));
-		else if (entry->spec.may_exhaust_client == EXHAUSTS_BY_LENGTH)
+		else if (fault_is_long_outage(&entry->spec))
 			added_ns = MAX(added_ns, fault_spec_duration(&entry->spec));
 	}
 	return (unsigned)MIN((double)times * (1 + (double)added_ns / (double)MAX(load_ns, NS_PER_MS)),

@@ -39,6 +39,7 @@ struct recipe {
 	const struct hunt_generator *lead; /* the generator that leads; NULL: a plain run, or one from the corpus */
 	uint32_t generators;               /* a bit for each row of draw.c that has added to it */
 	void *state;                       /* private data of the lead, which is freed with the recipe */
+	bool is_scheduled;                 /* the lead has claimed the run with WORK_SCHEDULED */
 	bool repeats;                      /* the run repeats the beginning of a known one (recipe_repeat()) */
 	int64_t from_ns;                   /* the lead's trigger, before which no other generator adds anything */
 	bool is_complete;                  /* no generator may join, because the lead must see its own effect */

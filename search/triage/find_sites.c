@@ -120,6 +120,8 @@ static struct fault_site site_of(const struct plan_entry *entry)
 
 	if (f->kind->flags & KIND_ACTION)
 		return (struct fault_site){SITE_ACTION, fault_spec_text(f, "name"), NULL};
+	if (f->trigger.request && !strcmp(f->trigger.text, DATA_ANY) && !f->path)
+		return (struct fault_site){SITE_MESSAGE, f->trigger.request, f->on};
 	if (f->trigger.type == TRIGGER_DATA && !f->path)
 		return (struct fault_site){SITE_MESSAGE, f->trigger.text, f->on};
 	return (struct fault_site){SITE_FILE, f->path, f->on ? f->on : plan_target(entry)};

@@ -140,6 +140,27 @@ static void note_slow_recovery(struct trial *t, struct find *find)
 	}
 }
 
+/* Adds the hints for a find that needs a dependency's power loss, or a long outage for which simrun quiet has waited. */
+static void note_dependency_faults(struct trial *t, struct find *find)
+{
+	plan_each(entry, &find->record.plan) {
+		const struct fault_spec *f = &entry->spec;
+		const struct plan_entry *first = plan_lookup(trial_applied(t), f->id);
+		const struct fault_trigger *reply = f->trigger.request || !first ? &f->trigger : &first->spec.trigger;
+
+		if (f->may_exhaust_client == EXHAUSTS_BY_LOSS && fault_kind_has(f->kind, "policy") && reply->request)
+			find_say_as(&find->record.notes, ROLE_HINT,
+				    "the dependency %s had acknowledged \"%s\", and then lost what it had not synced; "
+				    "if your service may lose such writes, add -faults -power",
+				    plan_target(entry), reply->request);
+		if (f->delays_quiet && f->restarts_when_quiet && fault_spec_duration(f) > USUAL_OUTAGE_NS &&
+		    !(first && fails_after_recovery(&t->res, first)))
+			find_say_as(&find->record.notes, ROLE_HINT,
+				    "if the service need not survive so long an outage, add -faults +%s:downtime=1s..10s",
+				    f->kind->name);
+	}
+}
+
 void triage_note_options(const struct triage *tr, struct trial *t, struct find *find)
 {
 	const struct plan *plan = &find->record.plan;
@@ -148,6 +169,7 @@ void triage_note_options(const struct triage *tr, struct trial *t, struct find *
 	if (tr->o->run.faults.plan.n)
 		return;
 	note_slow_recovery(t, find);
+	note_dependency_faults(t, find);
 	if (plan_lasting(plan, LASTS_BEYOND_QUIET))
 		find_say_as(
 			notes, ROLE_HINT,

@@ -51,9 +51,13 @@ void fault_setup_ends(struct sim *s);
 bool fault_last_chance(struct sim *s);
 /* Nothing starts for so long, and what is under way ends; nodes that are down come back when they would have. */
 void fault_quiet(struct sim *s, int64_t for_ns);
+/* Returns the time until the last node restarts that a fault with quiet=wait keeps down, or 0 if there is none. */
+int64_t fault_quiet_delay_ns(const struct sim *s);
 /* Takes part or not, whatever the configuration says: workloads and programs that check the end do not. Of the kinds in
  * `unlike` it is the other way round. */
 void fault_exempt(struct sim *s, struct node *n, bool exempt, const struct strvec *unlike);
+/* If the fault `resolve` has hit the syscall, replaces its `path`, /etc/hosts, by that of a file without the other nodes. */
+void fault_hosts_path(struct call *c, char *path, size_t size);
 /* A site of the guest's own code asks whether to misbehave. */
 bool fault_buggify(struct sim *s, struct node *n, const char *site);
 

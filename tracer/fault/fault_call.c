@@ -7,8 +7,10 @@
  *     interrupt  when it would have to wait, it ends as by a signal
  *     until_ns   it is performed at that time
  */
+#include "arch/syscall.h"
 #include "run/behaviour.h"
 #include "run/result/trace/events.h"
+#include "tracer/core/gmem.h"
 #include "tracer/core/trace.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
@@ -20,11 +22,13 @@
 #include "tracer/fault/online/online.h"
 #include "tracer/fault/ops.h"
 #include "tracer/fault/survey.h"
+#include "tracer/net/hosts.h"
 #include "kernel/abi/syscalls.h"
 
 #include "base/mem.h"
 #include "netsim/sock.h"
 
+#include <fcntl.h>
 #include <sched.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -390,10 +394,30 @@ static bool opens(const struct call *c)
 	return !strncmp(c->row->name, "open", 4);
 }
 
+static bool stats(const struct call *c)
+{
+	return strstr(c->row->name, "stat");
+}
+
+/* Returns whether the syscall opens /etc/hosts for reading, or asks for its status by that path. */
+static bool reads_hosts(struct call *c)
+{
+	const bool has_dirfd = strcmp(c->row->name, "open") != 0 && strcmp(c->row->name, "stat") != 0;
+	char path[sizeof HOSTS_PATH];
+
+	if (opens(c) && (c->nr == SYS_openat2 || (c->arg[1 + has_dirfd] & (O_ACCMODE | O_CREAT | O_TRUNC))))
+		return false;
+	return !copy_in_raw(c, path, c->arg[has_dirfd], sizeof path) && !memcmp(path, HOSTS_PATH, sizeof path);
+}
+
 bool fault_concerns_names(struct call *c)
 {
+	if (run_has(c->sim->cfg, BEHAVIOUR_RESOLVE_HIDES_OTHER_NODES) && (opens(c) || stats(c)))
+		return reads_hosts(c);
+	if (stats(c))
+		return false;
 	if (opens(c))
-		return fault_path_matches(c, "/etc/hosts") || fault_path_matches(c, "/etc/resolv.conf");
+		return fault_path_matches(c, HOSTS_PATH) || fault_path_matches(c, "/etc/resolv.conf");
 	/* In 0.1.0, the other ways to send on a connected socket were not affected. */
 	return (c->sim->cfg->name_server || !strcmp(c->row->name, "connect") || !strcmp(c->row->name, "sendto")) &&
 	       fault_peer_matches(c, ":53");
@@ -401,6 +425,17 @@ bool fault_concerns_names(struct call *c)
 
 void fault_resolve_act(struct faults *fs, struct fault *f, struct call *c)
 {
-	(void)fs;
-	fault_answer(f, c, opens(c) ? -ENOENT : -ENETUNREACH);
+	if (!run_has(fs->s->cfg, BEHAVIOUR_RESOLVE_HIDES_OTHER_NODES) || !(opens(c) || stats(c))) {
+		fault_answer(f, c, opens(c) ? -ENOENT : -ENETUNREACH);
+		return;
+	}
+	c->fault.by = f; /* fault_hosts_path() then replaces the file */
+	fault_did(f, EFFECT_CALLS_FAILED, 1);
+	fault_tell_call(f, c, "finds no other node in " HOSTS_PATH);
+}
+
+void fault_hosts_path(struct call *c, char *path, size_t size)
+{
+	if (c->fault.by && c->fault.by->spec.kind->need == NEED_LOOKUPS && !strcmp(path, HOSTS_PATH))
+		hosts_write_own(c->sim, sim_node_of(c->sim, c->proc), path, size);
 }

@@ -107,6 +107,18 @@ void fault_crash_stop(struct faults *fs, struct fault *f)
 	fault_restart_node(fs, f->node);
 }
 
+int64_t fault_quiet_delay_ns(const struct sim *s)
+{
+	int64_t delay_ns = 0;
+
+	if (s->faults)
+		list_each(f, &s->faults->all, struct fault, link)
+			if (f->state == FAULT_ACTIVE && f->spec.delays_quiet && f->node && !f->node->up &&
+			    f->ends_ns != VCLOCK_NEVER)
+				delay_ns = MAX(delay_ns, f->ends_ns - fault_now(s->faults));
+	return delay_ns;
+}
+
 /* ---- stop ---- */
 
 enum { STOP_SIGNALLED, STOP_DOWN, STOP_INTERRUPTED }; /* fault.step */

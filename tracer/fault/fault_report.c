@@ -182,6 +182,8 @@ static void add_why(const struct faults *fs, const struct fault *f, struct buf *
 		buf_addf(out, " (no %s followed its trigger)", f->spec.kind->flags & KIND_REQUEST ? "suitable request" : "message");
 	} else if (!f->applied && spared_the_driver(fs, f)) {
 		buf_adds(out, " (only the driver ran, which is a target only with node=driver)");
+	} else if (!f->applied && !f->cues && f->spec.trigger.request) {
+		buf_adds(out, " (never triggered; the page of a hunt that passes has the names of the requests)");
 	} else if (!f->applied && !f->cues && f->spec.trigger.type == TRIGGER_DATA) {
 		buf_addf(out, " (never triggered; %s= sees %s, with a space for unprintable ones: *2 $3 GET $1 k)",
 			 fault_trigger_name(&f->spec.trigger), f->spec.trigger.reads_text ? "decrypted bytes" : "raw bytes");

@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "run/behaviour.h"
+#include "protocol/dialogue.h"
 #include "protocol/translation.h"
 #include "tracer/fault/fault_engine.h"
 #include "tracer/fault/known_secrets.h"
@@ -16,6 +17,7 @@ struct followed {
 	struct tls_session *tls; /* NULL: it has not begun */
 	struct translator translator;
 	struct https_state https;
+	struct dialogue dialogue;
 	struct {
 		int pid; /* the process that last wrote on this side */
 		uint32_t node, texts;
@@ -44,7 +46,7 @@ static bool has_text_trigger(const struct sim *s)
 {
 	if (s->faults)
 		plan_each(entry, &s->faults->cfg->plan)
-			if (entry->spec.trigger.reads_text)
+			if (entry->spec.trigger.reads_text || entry->spec.trigger.request)
 				return true;
 	return false;
 }
@@ -145,6 +147,7 @@ static void set_text(struct followed *c, unsigned side, const char *data, size_t
 	out->operation = decoded->operation;
 	out->records.n = 0;
 	records_append(&out->records, &decoded->records);
+	dialogue_follow(&c->dialogue, side, &out->records, &out->operation);
 	out->view.text_position = ++c->side[side].texts;
 	out->view.lacks_decoder = !translator_has_decoder(&c->translator, side);
 	if (!c->tls && !t->is_translated)

@@ -21,7 +21,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define HOSTS "/etc/hosts"
+#define HOSTS HOSTS_PATH
 #define RESOLV "/etc/resolv.conf"
 #define NO_SERVER "# No name server can be reached: names are in " HOSTS ".\n"
 #define OUR_SERVER "nameserver " NAME_SERVER_ADDRESS "\n"
@@ -211,6 +211,40 @@ static void write_hosts(struct sim *s)
 	s->resolv_written = true;
 	buf_clear(&old);
 	buf_clear(&text);
+}
+
+/* Returns whether a line that add_line() has written is for localhost or for the node itself. */
+static bool is_own_line(const char *line, const struct node *n)
+{
+	const char *name = strchr(line, '\t');
+
+	return !name || !strcmp(name + 1, "localhost") || !strcmp(name + 1, n->name) ||
+	       (n->hostname && !strcmp(name + 1, n->hostname));
+}
+
+void hosts_write_own(struct sim *s, const struct node *n, char *path, size_t size)
+{
+	struct buf all = {}, own = {}, old = {};
+	bool is_in_block = false;
+
+	view_read(HOSTS, &all);
+	for (char *rest = all.data, *line; (line = strsep(&rest, "\n")) && (*line || rest);) {
+		const size_t start = own.len;
+
+		if (is_in_block && !is_own_line(line, n))
+			continue;
+		buf_addf(&own, "%s\n", line);
+		if (!strcmp(own.data + start, is_in_block ? BLOCK_END : BLOCK_BEGIN))
+			is_in_block = !is_in_block;
+	}
+	snprintf(path, size, SIMRUN_DEV "/hosts.%u", n->index);
+	view_read(path, &old);
+	/* An unchanged file keeps its time, because Go reads the file again whenever that changes. */
+	if (own.len && strcmp(old.data, own.data) != 0 && !write_all(s, path, own.data, own.len))
+		sim_warn(s, "%s cannot be written: under the fault resolve, localhost does not resolve either", path);
+	buf_clear(&all);
+	buf_clear(&own);
+	buf_clear(&old);
 }
 
 /* ---- nodes ---- */

@@ -8,6 +8,10 @@
 #include "base/err.h"
 #include "netsim/addr.h"
 
+#include <stddef.h>
+
+#define HOSTS_PATH "/etc/hosts"
+
 struct machine;
 struct sim;
 struct node;
@@ -27,6 +31,11 @@ void hosts_node(struct sim *s, struct node *n, const char *ips);
 void hosts_alias(struct sim *s, struct machine *m, const char *name);
 /* machine_move(), and the machine's names follow. */
 bool hosts_move(struct sim *s, struct machine *m);
+/*
+ * Writes a copy of /etc/hosts without the names of the nodes other than `n`, and stores the copy's path in `path`. That is
+ * what a container can still resolve while its name server is away.
+ */
+void hosts_write_own(struct sim *s, const struct node *n, char *path, size_t size);
 /* Whether simrun wrote /etc/hosts or /etc/resolv.conf to this canonical path. Either can be a symbolic link. */
 bool hosts_wrote(const struct sim *s, const char *path);
 

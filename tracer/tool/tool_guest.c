@@ -16,6 +16,7 @@
 #include "sdk/c/simrun_wire.h"
 #include "run/exit_codes.h"
 #include "tracer/fault/action/action.h"
+#include "tracer/fault/fault.h"
 #include "tracer/process/node.h"
 #include "tracer/process/control/node_control.h"
 #include "tracer/process/visit.h"
@@ -108,6 +109,11 @@ static int control_node(struct tool *t, const struct node_order *order, struct e
 static int64_t action_delay_ns(struct tool *t)
 {
 	return action_is_awaited(t->guest->call->sim, t->guest->call->proc) ? ACTION_POLL_NS : 0;
+}
+
+static int64_t outage_delay_ns(struct tool *t)
+{
+	return fault_quiet_delay_ns(t->guest->call->sim);
 }
 
 /* Appends to the data that follows the mailbox, and returns the address in the guest. */
@@ -318,6 +324,7 @@ static bool step(struct call *c, struct mailbox *m, int64_t result)
 	t.state.result = result;
 	t.control = control_node;
 	t.action_delay_ns = action_delay_ns;
+	t.outage_delay_ns = outage_delay_ns;
 	t.help = help_of(c->sim->cfg);
 	t.now_ns = mono_now(c->k, c->proc->node);
 	t.out = open_memstream(&out, &out_len);

@@ -16,8 +16,21 @@ static const char *const type_names[] = {
 	[TRIGGER_START_OF] = "start-of", [TRIGGER_END_OF] = "end-of", [TRIGGER_DATA] = "data",
 };
 
+static const char *request_key(const struct fault_trigger *t)
+{
+	return t->is_reply ? "reply-to" : "request";
+}
+
+/* Returns whether request= or reply-to= is the whole trigger, and does not narrow an expression. */
+static bool is_only_request(const struct fault_trigger *t)
+{
+	return t->request && t->type == TRIGGER_DATA && !t->reads_text && !strcmp(t->text, DATA_ANY);
+}
+
 const char *fault_trigger_name(const struct fault_trigger *t)
 {
+	if (is_only_request(t))
+		return request_key(t);
 	return t->reads_text ? "text" : type_names[t->type];
 }
 
@@ -86,6 +99,12 @@ int fault_trigger_set(struct fault_trigger *t, const char *name, const char *val
 		t->reads_text |= !rc;
 		return rc;
 	}
+	if (!strcmp(name, "request") || !strcmp(name, "reply-to")) {
+		if (t->request)
+			return err_set(e, 0, "the fault already names a request; expected one request= or reply-to=");
+		t->is_reply = !strcmp(name, "reply-to");
+		return set_text(&t->request, value, e);
+	}
 	if (!strcmp(name, "log"))
 		return t->log ? err_set(e, 0, twice) : set_text(&t->log, value, e);
 	if (!strcmp(name, "size"))
@@ -121,6 +140,11 @@ int fault_trigger_check(struct fault_spec *f, struct err *e)
 	const char *kind = f->kind->name;
 	bool acts_on_calls = f->kind->flags & KIND_CALL;
 
+	if (t->request && t->type == TRIGGER_NONE && set_type(&f->trigger, TRIGGER_DATA, DATA_ANY, e) < 0)
+		return -1;
+	if (t->request && t->type != TRIGGER_DATA)
+		return err_set(e, 0, "%s: both %s= and %s= are triggers; expected one trigger", kind,
+			       fault_trigger_name(t), request_key(t));
 	if ((f->kind->flags & KIND_AT_START) && check_at_start(f, e) < 0)
 		return -1;
 	if (t->type != TRIGGER_NONE && (f->at_ns != VCLOCK_NEVER || (f->calls && !acts_on_calls)))
@@ -161,8 +185,10 @@ void fault_trigger_each(const struct fault_trigger *t, void (*fn)(void *ctx, con
 	struct buf b = {0};
 	char number[24];
 
-	if (t->type != TRIGGER_NONE)
+	if (t->type != TRIGGER_NONE && !is_only_request(t))
 		fn(ctx, fault_trigger_name(t), t->text);
+	if (t->request)
+		fn(ctx, request_key(t), t->request);
 	if (t->log)
 		fn(ctx, "log", t->log);
 	if (t->size) {
@@ -194,6 +220,7 @@ void fault_trigger_copy(struct fault_trigger *to, const struct fault_trigger *fr
 {
 	*to = *from;
 	to->text = from->text ? xstrdup(from->text) : NULL;
+	to->request = from->request ? xstrdup(from->request) : NULL;
 	to->log = from->log ? xstrdup(from->log) : NULL;
 }
 
@@ -201,5 +228,6 @@ void fault_trigger_clear(struct fault_trigger *t)
 {
 	free(t->text);
 	free(t->log);
+	free(t->request);
 	*t = (struct fault_trigger){0};
 }

@@ -27,13 +27,16 @@ struct fault_trigger {
 	int64_t lag_ns;          /* from the trigger, of any type, to the fault */
 	int64_t since_ns;        /* of call=: earlier syscalls do not count; 0: all do */
 	uint64_t size, position; /* TRIGGER_DATA: only such messages; 0: any */
+	char *request;           /* TRIGGER_DATA: only a request that a decoder gives this name; NULL: any message */
+	bool is_reply;           /* `request` is reply-to=, which selects the replies to such a request instead */
 	bool reads_text;         /* TRIGGER_DATA: it is text=, which does not match the bytes on the wire */
 	bool has_lag, has_nth;
 	struct fault_when nth; /* selects among the syscalls in the window that the trigger opens */
 };
 
 #define DATA_ANY "." /* the expression that every message matches */
-#define FAULT_TRIGGER_KEYS "event, output, log, data, text, size, position, start-of, end-of, syscall, since, lag, nth"
+#define FAULT_TRIGGER_KEYS \
+	"event, output, log, data, text, request, reply-to, size, position, start-of, end-of, syscall, since, lag, nth"
 
 /* Whether the trigger can occur many times. on= and when= then select among its occurrences, not among syscalls. */
 static inline bool fault_trigger_recurs(const struct fault_trigger *t)

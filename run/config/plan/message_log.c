@@ -12,7 +12,7 @@ static_assert(offsetof(struct sent_message, head) == sizeof(struct sent_message)
 /* Follows a message's padded head. The operation's name and expression follow it, and padding again. */
 struct logged_records {
 	uint64_t key;
-	uint8_t kind, changes, n;
+	uint8_t kind, changes, transaction, n;
 	struct logged_record {
 		uint32_t exchange;
 		uint8_t role, status, changes;
@@ -60,7 +60,7 @@ const struct sent_message *message_log_add_records(struct buf *log, const struct
 {
 	const size_t at = (size_t)((const char *)last - log->data), start = log->len;
 
-	buf_add(log, &(struct logged_records){op->key, op->kind, op->changes, (uint8_t)records->n},
+	buf_add(log, &(struct logged_records){op->key, op->kind, op->changes, op->transaction, (uint8_t)records->n},
 		offsetof(struct logged_records, v));
 	for (size_t i = 0; i < records->n; i++) {
 		const struct decoded_message *m = &records->v[i];
@@ -89,7 +89,8 @@ struct request_operation message_operation(const struct sent_message *m)
 	if (logged) {
 		const char *name = (const char *)(logged->v + logged->n);
 
-		op = (struct request_operation){logged->kind, logged->changes, .key = logged->key};
+		op = (struct request_operation){logged->kind, logged->changes, .key = logged->key,
+						.transaction = logged->transaction};
 		snprintf(op.name, sizeof op.name, "%s", name);
 		snprintf(op.regex, sizeof op.regex, "%s", name + strlen(name) + 1);
 	}
@@ -129,6 +130,8 @@ bool message_fits(const struct sent_message *m, const struct fault_trigger *t, c
 	if (!m->size || (t->size && t->size != m->size) || (t->position && t->position != m->place.position))
 		return false;
 	if (t->reads_text && m->view.form == FORM_NO_TEXT)
+		return false;
+	if (t->request && (m->place.from_server != t->is_reply || strcmp(message_operation(m).name, t->request) != 0))
 		return false;
 	for (size_t i = 0; i < size; i++) {
 		if (head[i] > ' ' && head[i] <= '~')

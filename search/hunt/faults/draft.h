@@ -127,6 +127,11 @@ bool draft_grow_load(struct draft *d);
 /* Returns whether -faults gives the kind a length or a range of lengths. */
 bool has_own_length(const struct fault_config *options, unsigned kind);
 /*
+ * Returns the longest outage that the hunt may add; in a retest, that of its find. It is at most half of the `liveness`
+ * limit, because TCP and clients back off for up to as long as an outage has lasted.
+ */
+int64_t longest_allowed_outage_ns(const struct hunt_context *h);
+/*
  * Chooses the longest duration for an outage of this kind that moves from node to node during the run. Defined in
  * outages.c.
  */

@@ -254,7 +254,7 @@ static void describe_dependencies(const struct profile *p, struct hunt_scope *ou
 		if (p->seen.node[i].is_dependency)
 			buf_addf(&list, "%s%s",
 				 list.len ? ", "
-					  : "power losses, disks, clocks, threads and start-up of dependencies: ",
+					  : "disk faults, clocks, threads and start-up of dependencies: ",
 				 p->seen.node[i].name);
 	add_phrase(&out->untested, &list, "");
 }

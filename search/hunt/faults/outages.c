@@ -157,11 +157,7 @@ static int choose_outage(const struct draft *d, unsigned node, bool is_first)
 	return draft_choose_kind(d, kinds);
 }
 
-/*
- * Returns the longest outage that the hunt may add; in a retest, that of its find. It is at most half of the `liveness`
- * limit, because TCP and clients back off for up to as long as an outage has lasted.
- */
-static int64_t longest_allowed_ns(const struct hunt_context *h)
+int64_t longest_allowed_outage_ns(const struct hunt_context *h)
 {
 	const int64_t within_ns =
 		MIN(h->options->scenario.within_ns ?: INT64_MAX, h->profile.seen.run.workload_within_ns ?: INT64_MAX);
@@ -189,14 +185,20 @@ static bool shows_long_timeout(const struct hunt_context *h)
 	return false;
 }
 
+/* Returns whether the tour of a service gives the node its long outages. It cannot lengthen `simrun workload` for them. */
+static bool is_toured(const struct hunt_context *h, unsigned node)
+{
+	return ((h->toured_nodes & h->profile.dependencies) >> node & 1) && !h->has_generated_load;
+}
+
 /*
  * Returns how many of the node's initial long outages the hunt has still to try. Those have the simplest kind of fault,
  * and no other fault in their runs. A node gets one. A dependency gets two if a long timeout is known, because a client
- * can survive a longer outage and yet fail after a shorter one.
+ * can survive a longer outage and yet fail after a shorter one. The tour takes the place of the longer one.
  */
 static uint64_t openings_left(const struct hunt_context *h, unsigned node)
 {
-	const uint64_t all = 1 + ((h->profile.dependencies >> node & 1) && shows_long_timeout(h));
+	const uint64_t all = 1 + ((h->profile.dependencies >> node & 1) && shows_long_timeout(h) && !is_toured(h, node));
 
 	return all - MIN(map_count(&h->tries, node_key(node)), all);
 }
@@ -250,6 +252,16 @@ static void add_slow_load(struct draft *d, const struct chosen_fault *f)
 		fault_spec_put(draft_last_entry(d), "doze", usual_ns / 2);
 }
 
+/* Returns the kinds of restart whose downtime the user has set. */
+static kind_set restarts_with_own_length(const struct fault_config *options)
+{
+	kind_set kinds = 0;
+
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		kinds |= restarts_node(kind) && has_own_length(options, kind) ? kind_bit(kind) : 0;
+	return kinds;
+}
+
 /*
  * Adds one outage of the least tried node. A long one lets every timeout expire. One that is only as long as the
  * workload lets the test end while the node is still behind.
@@ -259,16 +271,16 @@ static void draft_outage(struct draft *d)
 	const unsigned node = (unsigned)least_tried_node(d->h);
 	const uint64_t openings = openings_left(d->h, node);
 	const int64_t usual_ns = d->profile->longest_ns;
-	const bool may_be_long = openings ? openings == 1 : percent_chance(d->rng, LONG_PERCENT);
+	const bool may_be_long = openings ? openings == 1 && !is_toured(d->h, node) : percent_chance(d->rng, LONG_PERCENT);
 	const int64_t wanted_ns = may_be_long ? choose_long_outage_ns(d, openings) : 0;
-	int64_t long_ns = MIN(wanted_ns, longest_allowed_ns(d->h));
+	int64_t long_ns = MIN(wanted_ns, longest_allowed_outage_ns(d->h));
 	struct chosen_fault f = {.node = node, .when = draft_random_time(d, 10, openings ? 40 : 90)};
 	int kind;
 
 	map_increment(d->tries, node_key(node));
 	/* Choose the kind. If only restarts are possible, the outage cannot be long. */
 	if (long_ns > usual_ns && !d->h->has_generated_load && d->profile->seen.run.fault_ends)
-		d->barred = kinds_that(restarts_node); /* a quiet period does not end a downtime from -faults */
+		d->barred = restarts_with_own_length(d->options); /* a quiet period does not end their downtime */
 	if ((kind = choose_outage(d, node, openings)) < 0 && d->barred) {
 		d->barred = 0;
 		long_ns = 0;
@@ -289,6 +301,8 @@ static void draft_outage(struct draft *d)
 	if (d->leads)
 		d->trial->from_ns = f.when.time_ns;
 	draft_add_fault(d, &f);
+	if (f.may_exhaust_client && restarts_node(f.kind) && (d->profile->dependencies >> node & 1))
+		draft_last_entry(d)->delays_quiet = true; /* or a short test would end the outage within seconds */
 	if (f.may_exhaust_client)
 		add_slow_load(d, &f);
 }
@@ -354,7 +368,7 @@ static struct probe_choice next_probe(const struct hunt_context *h)
 
 	if (!h->has_generated_load || h->options->faults.preset == LEVEL_MILD ||
 	    (!h->load.available_ns &&
-	     (h->focus || h->budget.run_cost < PROBES_AFTER_COST || longest_allowed_ns(h) < probe_length_ns(h))))
+	     (h->focus || h->budget.run_cost < PROBES_AFTER_COST || longest_allowed_outage_ns(h) < probe_length_ns(h))))
 		return best;
 	for (size_t i = 0; i < ARRAY_LEN(probes); i++) {
 		const unsigned kind = kind_of_probe(probes[i]);
@@ -516,9 +530,9 @@ static void describe_outages(void *self, struct hunt_scope *scope)
 
 	if (h->focus || least_tried_node(h) < 0)
 		return;
-	if (longest_allowed_ns(h) < LONGEST_OUTAGE_NS)
+	if (longest_allowed_outage_ns(h) < LONGEST_OUTAGE_NS)
 		strvec_add(&scope->untested, "outages that outlast both the workload and half of the liveness limit");
-	if (map_count(&h->tries, mix_text(0, "long outages")) || longest_allowed_ns(h) <= hunt_workload(h)->longest_ns)
+	if (map_count(&h->tries, mix_text(0, "long outages")) || longest_allowed_outage_ns(h) <= hunt_workload(h)->longest_ns)
 		return;
 	strvec_addf(&scope->untested, "long outages (%s)",
 		    h->options->faults.preset == LEVEL_MILD || !has_free_length(h) ? "left out by the options"

@@ -4,6 +4,7 @@
 #include "base/mem.h"
 #include "search/hunt/messages/words.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -178,9 +179,19 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 		conversation_free(c);
 }
 
+/* Returns whether a trigger with the expression `words` would not show which operation it is aimed at. */
+static bool lacks_name(const char *words, const struct request_operation *op)
+{
+	char verb[sizeof op->name];
+
+	snprintf(verb, sizeof verb, "%.*s", (int)strcspn(op->name, " "), op->name);
+	return op->transaction == TRANSACTION_COMMITS || !strcasestr(words, verb);
+}
+
 void message_set_trigger(const struct buf *log, const struct sent_message *m, const char *words,
 			 const struct observed *first, struct fault_spec *fault)
 {
+	const struct request_operation op = message_operation(m);
 	struct fault_trigger *t = &fault->trigger;
 	const struct sent_message *other = NULL;
 	int64_t nth = 0;
@@ -190,7 +201,10 @@ void message_set_trigger(const struct buf *log, const struct sent_message *m, co
 		words = "";
 	*t = (struct fault_trigger){.type = TRIGGER_DATA, .text = xstrdup(*words ? words : DATA_ANY)};
 	t->reads_text = m->view.form == FORM_TEXT;
-	if (!*words && m->place.position <= HANDSHAKE_MESSAGES)
+	t->is_reply = m->place.from_server;
+	if (*op.name && (t->is_reply || lacks_name(words, &op)))
+		t->request = xstrdup(op.name);
+	else if (!*words && m->place.position <= HANDSHAKE_MESSAGES)
 		t->position = m->place.position;
 	else if (!*words)
 		t->size = m->size;

@@ -36,6 +36,10 @@ enum move {
 	MOVE_503_RETRIES,
 	MOVE_LOSE_RETRIES,
 	MOVE_SILENCE_BEYOND,
+	/* Only the writes of a service get these (service_tour.h). */
+	MOVE_LONG_OUTAGE,    /* the receiver crashes, and stays down for minutes */
+	MOVE_CRASH_AT_REPLY, /* the sender crashes when its request has taken effect */
+	MOVE_LOSE_DATA,      /* the receiver, a dependency, loses its unsynced data when it has replied */
 	MOVES,
 };
 
@@ -72,6 +76,9 @@ struct message_class {
 	const struct sent_message **messages; /* the class's messages in the log of `conversation` */
 	size_t nmessages;
 	const struct sent_message *pinned; /* the message at which a retest tries other faults; or NULL */
+	/* The messages at which the tour aims, or NULL. Outside a transaction, they are the same. */
+	const struct sent_message *takes_effect; /* the first that is a commit, or needs none */
+	const struct sent_message *last_write;   /* the first that is the last write of its transaction */
 	bool is_answered;
 	int64_t timeout_ns;    /* the time after which the sender gave up on a reply; 0: unknown */
 	int64_t retry_ns;      /* the time after which it sent the request on another connection; 0: it did not */

@@ -1,7 +1,7 @@
 /*
  * The generator of faults at single messages between nodes (docs/design/hunt.md). It tries pairs of a class of messages
  * and a move (classes.h). Several pairs may share a run, as a *group*. In the *first pass*, each class gets its mildest
- * move.
+ * move. A service also gets a tour (service_tour.h).
  */
 #include "search/hunt/generator.h"
 
@@ -12,6 +12,7 @@
 #include "search/hunt/messages/moves.h"
 #include "search/hunt/messages/recall.h"
 #include "search/hunt/messages/requests.h"
+#include "search/hunt/messages/service_tour.h"
 #include "search/hunt/weighted.h"
 #include "trial/tally.h"
 
@@ -37,6 +38,7 @@ enum {
 	LASTING_PERIOD = 4,     /* lasting moves may get one in so many runs, and that share of the cost */
 	SIDE_FACTOR = 4,        /* a move on a side link (moves.h) waits as if it cost this much more */
 	JOINED_MAX = 3,
+	TOUR_PERIOD = 2, /* one in so many runs of the hunt belongs to the tour, until that is done */
 };
 
 static const int64_t least_timeout_ns = 20 * NS_PER_MS;
@@ -79,9 +81,13 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 	/* A client's first request may be what ends start-up. */
 	classes_add(&mv->classes, seen, seen, &h->options->faults.plan, h->spares_startup ? startup->time_ns - 1 : 0);
 	recall_classes(mv);
-	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
-		mv->has_tiers |= !is_side_link(&h->profile, &cls->messages[0]->place) &&
-				 !is_of_client(&h->profile, &cls->messages[0]->place);
+	tour_find_writes(mv);
+	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++) {
+		const struct message_place *m = &cls->messages[0]->place;
+
+		mv->has_tiers |= !is_side_link(&h->profile, m) && !is_of_client(&h->profile, m);
+		h->toured_nodes |= (uint64_t)(mv->has_tour && move_is_possible(mv, cls, MOVE_LONG_OUTAGE)) << m->to;
+	}
 	if (h->focus && h->focus->at_sites)
 		focus_pin_classes(h->focus, &h->profile, &mv->classes);
 	return mv;
@@ -170,6 +176,11 @@ static const struct sent_message *free_message_in_group(const struct mover *mv, 
 	return NULL;
 }
 
+static bool was_tried(const struct message_class *cls, enum move move)
+{
+	return cls->tries[move] || (cls->grouped >> move & 1);
+}
+
 /*
  * Returns how many different faults have been tried at this class of messages. Faults that also hit every retry, or
  * that outlast the end of the faults, do not count.
@@ -179,7 +190,7 @@ static unsigned count_tried_moves(const struct message_class *cls)
 	unsigned depth = 0;
 
 	for (enum move move = 0; move < MOVES; move++)
-		depth += !move_lasts(move) && (cls->tries[move] || (cls->grouped >> move & 1));
+		depth += !move_lasts(move) && was_tried(cls, move);
 	return depth;
 }
 
@@ -205,6 +216,14 @@ static enum move first_move(const struct mover *mv, const struct message_class *
 	return cls->role == MESSAGE_REPLY && move != MOVE_HOLD ? MOVES : move;
 }
 
+/* Returns whether the class has had no fault yet. The tour's faults do not take the place of the mildest one. */
+static bool awaits_first_move(const struct mover *mv, const struct message_class *cls)
+{
+	const enum move first = cls->takes_effect || cls->last_write ? first_move(mv, cls) : MOVES;
+
+	return first == MOVES ? !count_tried_moves(cls) : !was_tried(cls, first);
+}
+
 /*
  * Chooses into *best a class of messages that has had no fault yet, and its mildest fault. Only classes with a
  * rank_of() less than `below` count. Returns false if none fits into the run beside the faults *g that it already has.
@@ -216,7 +235,7 @@ static bool pick_first(const struct mover *mv, const struct attempts *g, enum ra
 
 	for (size_t i = 0; i < mv->classes.n && !mv->h->focus; i++) {
 		const struct message_class *cls = &mv->classes.v[i];
-		const enum rank rank = count_tried_moves(cls) ? RANKS : rank_of(mv, cls);
+		const enum rank rank = awaits_first_move(mv, cls) ? rank_of(mv, cls) : RANKS;
 		const enum move move = rank >= below ? MOVES : first_move(mv, cls);
 		const unsigned order = ((rank == RANK_LATER ? MOVES : 0) + move) * RANKS + rank;
 
@@ -253,13 +272,25 @@ static bool goes_before(const struct mover *mv, const struct message_class *a, c
 						: count_tried_moves(a) < count_tried_moves(b);
 }
 
+/* Returns whether a write of a service still lacks one of the faults that lose, cut or refuse a message, or crash a node. */
+static bool has_untried_write(const struct mover *mv)
+{
+	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
+		for (enum move move = MOVE_LOSE_REPLY; cls->takes_effect && move <= MOVE_CRASH_SENDER; move++)
+			if (!was_tried(cls, move) && !is_on_side_link(mv, cls) && move_is_possible(mv, cls, move))
+				return true;
+	return false;
+}
+
 /*
  * Chooses into *best the next fault and class of messages to try. Returns false if none fits into the run beside the
  * faults *g that it already has, which may be none. Once each class has had its mildest fault, each fault gets an equal
  * share of the cost for each sender and receiver. So neither a chatty link nor an expensive restart delays the rest.
+ * In a service, the reads get no further delay until the writes have had their faults.
  */
 static bool pick(const struct mover *mv, const struct attempts *g, struct attempt *best)
 {
+	const bool prefers_writes = mv->has_tour && !g->is_first_pass && has_untried_write(mv);
 	double least = -1;
 
 	if (g->is_first_pass)
@@ -272,7 +303,8 @@ static bool pick(const struct mover *mv, const struct attempts *g, struct attemp
 					       (score == least && move == best->move &&
 						goes_before(mv, cls, &mv->classes.v[best->cls]));
 
-			if (!is_better || !move_is_possible(mv, cls, move) ||
+			if (!is_better || (prefers_writes && move < MOVE_LOSE_REPLY && !cls->operation.changes) ||
+			    !move_is_possible(mv, cls, move) ||
 			    (g->n && !free_message_in_group(mv, g, cls, move)))
 				continue;
 			least = score;
@@ -349,7 +381,8 @@ static struct coverage coverage_of(const struct mover *mv)
 /*
  * Returns WORK_EARLY while some class of messages has had no fault at all, WORK_NEW while one has an untried fault, and
  * then WORK_STALE. The result is one level higher if a history is checked through different programs under test, such
- * as a proxy and its store. If a retested find has a fault at a message, all untried faults are WORK_URGENT.
+ * as a proxy and its store. If a retested find has a fault at a message, all untried faults are WORK_URGENT. The
+ * runs of the tour are WORK_SCHEDULED.
  */
 static unsigned work(void *self, const struct recipe *t)
 {
@@ -358,6 +391,8 @@ static unsigned work(void *self, const struct recipe *t)
 	const struct coverage c = coverage_of(mv);
 	const bool has_proxy = mv->has_tiers && h->has_history && !h->profile.dependencies;
 
+	if (!t->lead && t->number % TOUR_PERIOD == 0 && tour_next_cell(mv, &(size_t){}, &(enum move){}))
+		return WORK_SCHEDULED;
 	if (!c.pairs || (!c.untried_pairs && h->focus && h->focus->at_sites))
 		return WORK_NONE;
 	if (h->focus && focus_is_on_messages(h->focus))
@@ -391,6 +426,14 @@ static int64_t add_attempt(struct mover *mv, struct attempts *g, const struct se
 	return fault_spec_duration(&t->plan.v[entry].spec);
 }
 
+/* Returns the message of the class at which the fault `move` is tried alone, or as the first of a group. */
+static const struct sent_message *choose_message(struct mover *mv, const struct message_class *cls, enum move move)
+{
+	if (!move_has_fixed_try(cls, move))
+		return cls->messages[rng_below(&mv->rng, cls->nmessages)];
+	return cls->pinned ?: tour_message(cls, move) ?: first_choice(mv, cls);
+}
+
 /*
  * Makes the run repeat the hunt's first run, with the next one or several faults at single messages. It bars other
  * generators from the run in three cases: the classes of these messages get their first fault, a fault is tried alone
@@ -404,22 +447,22 @@ static void lead(struct mover *mv, struct recipe *t)
 	bool takes_more;
 
 	/* Choose the group's first attempt. */
-	if (++mv->runs % LASTING_PERIOD != LASTING_PERIOD - 1 || !pick_lasting(mv, g->v)) {
+	if (t->is_scheduled) {
+		ENSURE(tour_next_cell(mv, &g->v->cls, &g->v->move));
+	} else if (++mv->runs % LASTING_PERIOD != LASTING_PERIOD - 1 || !pick_lasting(mv, g->v)) {
 		g->is_first_pass = has_first_pass(mv, mv->runs % LATER_CLASS_PERIOD ? RANK_LATER : RANKS);
 		ENSURE(pick(mv, g, g->v));
 	}
 	cls = &mv->classes.v[g->v->cls];
-	takes_more = may_be_grouped(mv, g, cls, g->v->move);
+	takes_more = !t->is_scheduled && may_be_grouped(mv, g, cls, g->v->move);
 	/* Add it, after the faults under which its class occurs, and then further attempts that fit. */
 	recipe_set_plan(t, &cls->conversation->plan);
-	left_ns -= add_attempt(mv, g,
-			       move_has_fixed_try(cls, g->v->move) ? first_choice(mv, cls)
-								   : cls->messages[rng_below(&mv->rng, cls->nmessages)],
-			       t);
+	left_ns -= add_attempt(mv, g, choose_message(mv, cls, g->v->move), t);
 	while (takes_more && left_ns > 0 && g->n < GROUP_MAX && pick(mv, g, &g->v[g->n]))
 		left_ns -= add_attempt(
 			mv, g, free_message_in_group(mv, g, &mv->classes.v[g->v[g->n].cls], g->v[g->n].move), t);
-	t->is_complete = g->is_first_pass || (g->n == 1 && !cls->tries[g->v->move]) || g->v->move == MOVE_OVERDUE_REPLY;
+	t->is_complete = g->is_first_pass || (g->n == 1 && !cls->tries[g->v->move]) || g->v->move == MOVE_OVERDUE_REPLY ||
+			 g->v->move >= MOVE_LONG_OUTAGE;
 	cls->tries[g->v->move] += g->n == 1;
 	recipe_repeat(t, mv->h->profile.seed, t->first_fault_ns);
 }
@@ -639,6 +682,7 @@ static void learn_attempts(void *self, struct recipe *t, const struct run_result
 		struct message_class *cls = &mv->classes.v[a->cls];
 		const unsigned bit = 1U << a->move;
 
+		tour_learn(mv, cls, plan_lookup(t->applied, a->id), res);
 		if (is_tested) {
 			if (!may_miss_retries(t, a))
 				requests_count(mv, cls, a->move, outcome_of(res) == OUTCOME_PASSED);
@@ -690,6 +734,7 @@ static void describe(void *self, struct hunt_scope *scope)
 	scope->classes += c.hit_classes;
 	scope->explored.row[EXPLORED_REQUESTS] = (struct explored_count){c.hit_pairs, c.pairs};
 	moves_describe_unused(mv, scope);
+	tour_describe(mv, scope);
 	if (scope->requests)
 		requests_describe(mv, scope->requests);
 	if (!c.classes)

@@ -5,7 +5,8 @@
 #include "netsim/gateway/exchange.h"
 #include "run/config/plan/fault_harm.h"
 #include "run/config/scenario.h"
-#include "search/hunt/faults/fault_entry.h"
+#include "search/hunt/faults/draft.h"
+#include "search/hunt/messages/service_tour.h"
 #include "search/hunt/weighted.h"
 
 #include <stdio.h>
@@ -195,7 +196,7 @@ static bool allows_on_link(const struct mover *mv, enum move move, const struct 
 	       reaches_link(&mv->h->profile, like, m);
 }
 
-static bool allows_on_node(const struct mover *mv, const char *name, unsigned node)
+bool move_may_hit_node(const struct mover *mv, const char *name, unsigned node)
 {
 	const unsigned kind = kind_named(name);
 
@@ -213,7 +214,7 @@ static bool allows_stall(const struct mover *mv, const char *kind, unsigned node
 	if (mv->h->max_stall_ns < NS_PER_MS)
 		return false;
 	if (node)
-		return allows_on_node(mv, kind, node);
+		return move_may_hit_node(mv, kind, node);
 	return kind_set_has(mv->h->profile.allowed, kind_named(kind)) &&
 	       ((mv->h->profile.clients & 1) || options->plan.driver);
 }
@@ -225,6 +226,8 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 	if (mv->h->focus && ((mv->h->focus->at_sites && !cls->pinned) ||
 			     (mv->h->profile.spares_replicas && is_between_replicas(&mv->h->profile, &m->place))))
 		return false;
+	if (move >= MOVE_LONG_OUTAGE)
+		return tour_allows(mv, cls, move);
 	if (move_holds_reply(cls, move))
 		return allows_on_link(mv, MOVE_LATE_REPLY, &m->place);
 	if ((cls->role == MESSAGE_REPLY && move != MOVE_CRASH_SENDER) || (moves[move].at_reply && !has_reply(cls)))
@@ -238,30 +241,26 @@ static bool is_possible_once(const struct mover *mv, const struct message_class 
 	if ((move == MOVE_TIE && !allows_stall(mv, "pause", client_of(m))) || (move == MOVE_OVERTAKE && !cls->retry_ns))
 		return false;
 	return moves[move].like ? allows_on_link(mv, move, &m->place)
-				: allows_on_node(mv, moves[move].kind, node_of(move, m));
+				: move_may_hit_node(mv, moves[move].kind, node_of(move, m));
 }
 
 /*
  * Returns whether the options allow `move`, one of the long faults at a message, which also hit every retry or outlast
- * the end of the faults. A user who has named its kind or bounded any fault's length has not asked for those. A retest
+ * the end of the faults. A user who has named its kind or bounded that kind's length has not asked for those. A retest
  * gets them only if its find has one that lasts in the same way.
  */
 static bool allows_form(const struct mover *mv, enum move move)
 {
 	const struct fault_config *options = &mv->h->options->faults;
-	const struct fault_setting *own = &options->kind[kind_named(moves[base_move(move)].kind)];
+	const unsigned kind = kind_named(moves[base_move(move)].kind);
+	const struct fault_setting *own = &options->kind[kind];
 
 	if (mv->h->focus)
 		return plan_lasting(mv->h->focus->find.plan, move_lasts(move));
 	if (options->has_lasts)
 		return options->preset != LEVEL_MILD && move_lasts(move) <= options->lasts;
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		const char *length = fault_kind_duration(&fault_kinds[kind]);
-
-		if (length &&
-		    options->kind[kind].param[fault_param_index(&fault_kinds[kind], length, strlen(length))].set)
-			return false;
-	}
+	if (fault_kind_duration(&fault_kinds[kind]) && has_own_length(options, kind))
+		return false;
 	return options->preset >= LEVEL_DEFAULT && !mv->h->options->cfg.test && (!own->on || own->added);
 }
 
@@ -332,7 +331,8 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 
 bool moves_go_together(enum move a, enum move b)
 {
-	return a != MOVE_SILENCE && !move_lasts(a) && !move_lasts(b) && !strcmp(moves[a].kind, moves[b].kind);
+	return a != MOVE_SILENCE && !move_lasts(a) && !move_lasts(b) && MAX(a, b) < MOVE_LONG_OUTAGE &&
+	       !strcmp(moves[a].kind, moves[b].kind);
 }
 
 /* ---- entries ---- */
@@ -473,8 +473,9 @@ static int64_t gap_of(struct mover *mv, const struct message_class *cls, const s
 									  : rng_range(&mv->rng, NS_PER_MS, left_ns));
 }
 
-void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move form,
-	      struct plan *plan)
+/* Appends any move but the tour's restarts, as move_add() describes. */
+static void add_ordinary(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move form,
+			 struct plan *plan)
 {
 	const enum move move = base_move(form);
 	struct fault_spec fault = fault_spec_of(moves[move].kind);
@@ -522,6 +523,19 @@ void move_add(struct mover *mv, const struct message_class *cls, const struct se
 		add_stall_at_timeout(mv, 0, m, timeout_of(mv, cls), plan);
 	else if (varies && percent_chance(&mv->rng, WITH_STALL_PERCENT))
 		move_add_stall(mv, m, plan);
+}
+
+void move_add(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move move,
+	      struct plan *plan)
+{
+	if (move < MOVE_LONG_OUTAGE) {
+		add_ordinary(mv, cls, m, move, plan);
+		return;
+	}
+	struct fault_spec fault = tour_fault(mv, cls, m, move);
+
+	plan_name(plan, &fault, *fault.id ? fault.id : fault.kind->name);
+	plan_insert(plan, plan->n, &fault);
 }
 
 /* Returns a phrase for the faults that the protocol of the message's link rules out, and sets *why; or returns NULL. */

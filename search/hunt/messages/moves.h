@@ -18,6 +18,11 @@ struct mover {
 	bool has_form[MOVES];        /* for each move, whether the options allow a fault that lasts so long */
 	double spent, spent_lasting; /* the cost of all its runs, and of those with a lasting move */
 	double usual_cost;           /* the cost of a run after start-up, in syscalls */
+	bool has_tour;               /* the hunt has the tour of a service */
+	struct toured_node {
+		int64_t outage_ns, endured_ns; /* if the test gave up: the next outage, and for how long it had waited */
+		bool has_not_recovered;        /* from the loss of its unsynced data */
+	} toured[OBSERVED_NODES_MAX];
 };
 
 /*
@@ -33,6 +38,8 @@ struct mover {
 bool is_side_link(const struct profile *p, const struct message_place *m);
 void moves_begin(struct mover *mv);
 enum lasts move_lasts(enum move move);
+/* Returns whether the options allow a fault of this kind at a message to hit the node. */
+bool move_may_hit_node(const struct mover *mv, const char *kind, unsigned node);
 /* Returns the mildest fault that is possible at this class of messages, or MOVES if there is none. */
 enum move move_mildest(const struct mover *mv, const struct message_class *cls);
 bool move_is_possible(const struct mover *mv, const struct message_class *cls, enum move move);
@@ -43,7 +50,7 @@ bool move_is_possible(const struct mover *mv, const struct message_class *cls, e
 bool move_holds_reply(const struct message_class *cls, enum move move);
 /*
  * Returns whether two faults at single messages may be tried in one run. They must be of one kind, or the harsher would
- * hide what the milder shows. A silence, or a fault that also hits retries, goes with no other.
+ * hide what the milder shows. A silence, a fault that also hits retries, and the tour's restarts go with no other.
  */
 bool moves_go_together(enum move a, enum move b);
 /*

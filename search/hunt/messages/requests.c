@@ -40,6 +40,7 @@ static enum request_fault column_of(enum move move)
 		return REQUEST_SILENCE;
 	case MOVE_CRASH_RECEIVER:
 	case MOVE_CRASH_SENDER:
+	case MOVE_CRASH_AT_REPLY:
 		return REQUEST_CRASH;
 	case MOVE_LOSE_REPLY_RETRIES:
 	case MOVE_LATE_REPLY_RETRIES:
@@ -48,6 +49,10 @@ static enum request_fault column_of(enum move move)
 		return REQUEST_RETRIES;
 	case MOVE_SILENCE_BEYOND:
 		return REQUEST_LONG_SILENCE;
+	case MOVE_LONG_OUTAGE:
+		return REQUEST_LONG_OUTAGE;
+	case MOVE_LOSE_DATA:
+		return REQUEST_DATA_LOST;
 	case MOVES:
 		break;
 	}

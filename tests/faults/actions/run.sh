@@ -164,7 +164,8 @@ sweep() {
 }
 
 hunt() {
-	answers 0 'a pass counts the actions' '^survived: .*[0-9] actions?' simrun hunt -j 1 -runs 12 -action "$upgrade" sh cluster.sh
+	succeeds 'a hunt with actions passes' simrun hunt -j 1 -runs 12 -action "$upgrade" sh cluster.sh
+	says 'its page counts them' 'survived: .*[0-9] actions?' .simrun/passed.html
 	silent 'and has no warning of them' 'never succeeded'
 	answers 2 'a hunt names an action that never succeeded' 'the action b never succeeded' \
 		simrun hunt -j 1 -runs 12 -action a=true -action b=false sh cluster.sh

@@ -149,6 +149,8 @@ try 'enomem: malloc fails' "e['calls_failed'] >= 2" '^made 10 processes, [0-9]+ 
 	-fault enomem:node=n1,call=mmap+brk,when=16+
 try 'enomem of brk alone: malloc goes elsewhere' "e['calls_failed'] >= 1" '10 of memory' -fault enomem:call=brk,when=3+
 script 'n n1 resolve localhost; wait; cat o.n1'
+try 'resolve: localhost is still found' "e['calls_failed'] >= 1" '^found' -fault resolve:node=n1
+script 'n n2 resolve n2; wait; n n1 resolve n2; wait; cat o.n1'
 try 'resolve: a name is not found' "e['calls_failed'] >= 1" 'Temporary failure|not known|No address' -fault resolve:node=n1
 
 # ---- network ----

@@ -38,6 +38,10 @@ clean 'a run without the option replays without the server' "$(simrun replay .si
 	grep name_server .simrun/seed-1/run.json)"
 prints 'the fault resolve' $'failed\nfailed\n10.0.0.2' -fault resolve:node=client,at=0s,for=3s -- \
 	sh -c 'sleep 1; ./query; ./query tcp; sleep 5; ./query'
+prints 'it hides the other nodes, also from a program that only checks the size of /etc/hosts' 'localhost client changed' \
+	-fault resolve:node=client,at=2s -- -ip 10.0.0.9 sh -c 'size=$(stat -c %s /etc/hosts); sleep 2
+	for name in localhost client db; do getent ahostsv4 $name >/dev/null && printf "%s " $name; done
+	[ $size = $(stat -c %s /etc/hosts) ] || echo changed'
 prints 'the fault resolve, on a socket that was connected before' 'write error' -fault resolve:node=client,at=2s -- \
 	bash -c 'exec 3>/dev/udp/127.0.0.11/53; sleep 2; echo 2>&1 >&3 | grep -o "write error"'
 prints 'a partition does not cut it off' $'10.0.0.2\n10.0.0.2' -fault partition:at=1500ms,for=1m -accept idle-fault -- \
@@ -70,6 +74,7 @@ if [ "${1:-quick}" = long ]; then
 	END
 	CGO_ENABLED=0 go build -o lookup lookup.go
 	prints "Go's pure resolver" '[10.0.0.2 fd00::2] [old.example.] true' -- sh -c ': >/etc/hosts; ./lookup'
+	prints "the fault resolve hides the other nodes from Go" '[] [] false' -fault resolve:node=client,at=0s -- ./lookup
 	prints "glibc's getaddrinfo" 10.0.0.3 -- sh -c ': >/etc/hosts; getent ahostsv4 old.example | sed -n "1s/ .*//p"'
 	cc -o query-musl -nostdlib -xc - -xnone -Wl,-dynamic-linker,"/lib/ld-musl-$HOSTTYPE.so.1" \
 		"/lib/ld-musl-$HOSTTYPE.so.1" <<-'END'

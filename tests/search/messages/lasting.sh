@@ -55,9 +55,10 @@ retries() {
 	says 'and says how' 'at every retry \(40 times\)'
 	says 'and what leaves that out' 'faults lasts=once'
 	answers 1 'a retest fails too' 'a failed order was charged' simrun retest -j 1 .simrun/hunt-1-*
-	for faults in lasts=once mild lost-message default,clog:for=1s..2s; do
+	for faults in lasts=once mild lost-message; do
 		succeeds "not with -faults $faults" ./hunt "$bug" -faults "$faults"
 	done
+	exits 1 'the length of another kind changes nothing' ./hunt "$bug" -faults +crash:downtime=1s..90s -shrink 0
 	exits 1 'a named kind lasts on request' ./hunt "$bug" -faults lost-message,lasts=retries
 	answers 1 'an added kind still lasts' 'a failed order was charged' ./hunt "$bug" -faults +lost-message,+late-message,+error-reply
 	answers 0 'a client that only gives up is listed' 'gave up after its retries' ./hunt './till 40' -runs 40 -fault-counts

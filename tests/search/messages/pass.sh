@@ -53,8 +53,9 @@ requests() {
 outages() {
 	local given=("${hunt[@]}" -runs 2 -faults none -fault)
 
-	answers 0 'a crash is an outage' '^survived: 1 crash; .db. was down for up to 7s$' "${given[@]}" crash:node=db,at=1s,downtime=7s sh -c "$start; sleep 2; ./till 99"
-	answers 0 'a pause counts only until it is ended' '^survived: .*db. was down for up to 4\.[0-9]s$' "${given[@]}" pause:node=db,at=1s,for=1h \
+	answers 0 'a crash is an outage' '.db. was down for up to 7s$' "${given[@]}" crash:node=db,at=1s,downtime=7s sh -c "$start; sleep 2; ./till 99"
+	says 'which the page counts' 'survived: 1 crash<' $page
+	answers 0 'a pause counts only until it is ended' 'db. was down for up to 4\.[0-9]s$' "${given[@]}" pause:node=db,at=1s,for=1h \
 		sh -c "$start; sleep 2; ./till 1; simrun quiet 1m; ./till 9"
 }
 
@@ -93,10 +94,11 @@ screen() {
 	says_text 'a node that writes files has not met a full disk' '-faults +disk-full)' $page
 	local many=(-runs 1 bash -c "$start"'; for p in {a..z}; do ./till 9 "POST /path$p"; done')
 	err_file=$work/errors exits 0 'many writes' "${hunt[@]}" "${many[@]}"
+	says 'come first' '^limits: +0 of [1-9][0-9]+ faults at 26 write requests '
 	says 'are counted' '^explored: 0 of [1-9][0-9]+ request faults '
 	holds 'in twelve lines' "$(wc -l <"$out_file") <= 12"
 	says 'the page has that row' 'id="explored"' $page
-	says 'and what a dependency is spared' '<li>power losses, .* of dependencies: db' $page
+	says 'and what a dependency is spared' '<li>disk faults, .* of dependencies: db' $page
 	silent 'no node writes files there' 'disk-full' $page
 	exits 0 'the same with -v' "${hunt[@]}" -v "${many[@]}"
 	equal 'lists each write' "$(grep -c '^  POST /path. (driver to db): all$' "$out_file")" 26

@@ -1,6 +1,8 @@
 /* The operations by which a hunt sorts requests. */
 #include "base/mem.h"
 #include "protocol/decoder.h"
+#include "protocol/dialogue.h"
+#include "protocol/text/sql.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -106,9 +108,38 @@ static void test_prepared_statements(void **state)
 	assert_true(first.changes);
 	feed(&r, 0, BYTES("S\0\0\0\4"));
 	assert_false(feed(&r, 0, BYTES("B\0\0\0\7\0s\0")).changes);
-	feed(&r, 0, BYTES("P\0\0\0\20\0UPDATE b\0\0\0"));
+	assert_false(feed(&r, 0, BYTES("P\0\0\0\20\0UPDATE b\0\0\0")).changes);
 	assert_int_not_equal(feed(&r, 0, BYTES("B\0\0\0\6\0\0")).key, first.key);
 	decoder_clear(&r);
+}
+
+/* Returns the operation of a statement, after the server has answered it and said whether a transaction is open. */
+static struct request_operation execute(struct dialogue *d, const char *sql, bool stays_open)
+{
+	struct decoded_message record = {.role = DECODED_REPLY, .in_transaction = stays_open};
+	struct request_operation op = sql_operation(sql, strlen(sql), SQL_POSTGRES), reply = {};
+
+	dialogue_follow(d, false, &(struct records){}, &op);
+	dialogue_follow(d, true, &(struct records){&record, 1}, &reply);
+	assert_string_equal(reply.name, op.name);
+	assert_int_equal(reply.transaction == TRANSACTION_IS_OPEN, stays_open);
+	return op;
+}
+
+static void test_commit_is_named_by_its_writes(void **state)
+{
+	struct dialogue d = {};
+	struct request_operation first;
+
+	execute(&d, "DELETE FROM jobs", false);
+	execute(&d, "SELECT a FROM jobs", true);
+	assert_false(execute(&d, "COMMIT", false).changes);
+	execute(&d, "UPDATE orders SET a = 1", true);
+	first = execute(&d, "commit", false);
+	assert_string_equal(first.name, "COMMIT of UPDATE orders");
+	execute(&d, "UPDATE orders SET a = 1", true);
+	execute(&d, "INSERT INTO outbox VALUES (1)", true);
+	assert_int_not_equal(execute(&d, "commit", false).key, first.key);
 }
 
 static void test_body_in_its_own_write(void **state)
@@ -129,6 +160,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_single_writes),
 		cmocka_unit_test(test_prepared_statements),
+		cmocka_unit_test(test_commit_is_named_by_its_writes),
 		cmocka_unit_test(test_body_in_its_own_write),
 	};
 

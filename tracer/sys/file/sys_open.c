@@ -9,6 +9,7 @@
 #include "kernel/pipe.h"
 #include "tracer/core/host/fds.h"
 #include "tracer/disk/disks.h"
+#include "tracer/fault/fault.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/sandbox/files.h"
 #include "tracer/vfs/inode_flags.h"
@@ -483,6 +484,7 @@ static struct verdict do_open(struct call *c, int dirfd, uint64_t path, uint64_t
 		return FAIL(EMFILE);
 	if (!o.path[0])
 		return FAIL(ENOENT);
+	fault_hosts_path(c, o.path, sizeof o.path);
 	vfs_enter_ids(c);
 	if (!(o.flags & (O_ACCMODE | O_CREAT | O_TRUNC)) && !resolve && simrun_alias(c, o.path) != o.path)
 		strcpy(o.path, OWN_BINARY_PATH);

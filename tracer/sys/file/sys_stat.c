@@ -6,6 +6,7 @@
 #include "kernel/cred.h"
 #include "kernel/ipc/mqueue.h"
 #include "kernel/pipe.h"
+#include "tracer/fault/fault.h"
 #include "tracer/fault/space/disk_space.h"
 #include "tracer/procfs/procfs.h"
 #include "tracer/procfs/stat_file.h"
@@ -97,6 +98,7 @@ static int stat_path(struct call *c, int dirfd, uint64_t path_addr, unsigned fla
 	/* fstat in disguise, as glibc makes it. */
 	if (!path[0] && (flags & RESOLVE_F_EMPTY) && dirfd != AT_FDCWD)
 		return stat_fd(c, dirfd, st, btime);
+	fault_hosts_path(c, given, sizeof given);
 	vfs_enter_ids(c);
 	path = simrun_alias(c, path);
 	if (stat_at_once(c, dirfd, path, flags, st, &rc) && (rc || !needs_more(c, st))) {

@@ -14,5 +14,5 @@ script test.sh <<'END'
 SIMRUN_NODE=db ./broker &
 sleep 5
 END
-mask '/^(survived|explored):/d' '/^ {10}(the longest|[0-9]+ of)/d' 's/broker\.c:[0-9]+/broker.c:N/g' '/^ +for the untried faults/d'
+mask '/^(limits|explored):/d' '/^ {10}(the longest|[0-9]+ of)/d' 's/broker\.c:[0-9]+/broker.c:N/g' '/^ +for the untried faults/d'
 piped simrun hunt -j 1 -runs 20 -max-stall 0 -faults none -fault pause:node=db,at=1s ./test.sh
