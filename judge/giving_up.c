@@ -154,7 +154,8 @@ static bool quotes_restarted_server(const struct run_result *res)
 	return quotes;
 }
 
-/* Returns whether the run ended while an outage of the tour kept its node down, and had done so for longer than usual. */
+/* Returns whether the run ended while an outage of the tour kept its node down, and had done so for longer than usual.
+ */
 static bool ends_in_tour_outage(const struct run_result *res, const struct plan *applied, int64_t end_ns)
 {
 	plan_each(entry, applied) {
@@ -256,8 +257,10 @@ void giving_up_on_dependency(const struct run_config *cfg, struct run_result *re
 		*res->stayed_down = 0;
 		res->keeps_exiting = false;
 		res->unmeasured_exit = 0;
-		snprintf(res->message, sizeof res->message, "the dependency %s did not recover from its power loss", node);
-		buf_adds(&res->hints, "if the test's set-up does not sync the dependency's files, add -durable setup\n");
+		snprintf(res->message, sizeof res->message, "the dependency %s did not recover from its power loss",
+			 node);
+		buf_adds(&res->hints,
+			 "if the test's set-up does not sync the dependency's files, add -durable setup\n");
 		break;
 	}
 	plan_clear(&applied);

@@ -16,8 +16,8 @@ struct dialogue {
 /*
  * Completes *op, the operation that a decoder has found in one write with these records.
  *
- * - A commit becomes "COMMIT of UPDATE orders", with a key that depends on the transaction's writes. If there were none,
- *   the commit changes nothing.
+ * - A commit becomes "COMMIT of UPDATE orders", with a key that depends on the transaction's writes. If there were
+ * none, the commit changes nothing.
  * - The bare preparation of a write becomes "PREPARE UPDATE orders".
  * - A reply gets the name of the latest request, and says whether a transaction is open.
  */

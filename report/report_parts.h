@@ -16,7 +16,8 @@ void reporter_add_auto_nodes(const struct reporter *r, struct buf *out);
  * Appends the warnings of a passing hunt's short text: exceptions that the test did not notice, and excused failures.
  */
 void reporter_pass_warnings(const struct reporter *r, struct console_text *out);
-/* Appends "survived: " and the counts of the faults that had an effect in passing runs, or nothing if there were none. */
+/* Appends "survived: " and the counts of the faults that had an effect in passing runs, or nothing if there were none.
+ */
 void reporter_pass_survived(const struct reporter *r, struct buf *out);
 /* Appends the short text of a passing hunt: its limits, what it explored and left untested, and the next step. */
 void reporter_pass_brief(const struct reporter *r, struct console_text *out);

@@ -22,7 +22,8 @@ static const struct {
 	[REQUEST_CRASH] = {"crash", "The client or the server crashes at this request."},
 	[REQUEST_RETRIES] = {"until it gives up", "Each retry meets the fault too."},
 	[REQUEST_LONG_SILENCE] = {"long silence", "The silence outlasts simrun quiet."},
-	[REQUEST_LONG_OUTAGE] = {"long outage", "The server crashes at this request, and stays down for up to minutes."},
+	[REQUEST_LONG_OUTAGE] = {"long outage",
+				 "The server crashes at this request, and stays down for up to minutes."},
 	[REQUEST_DATA_LOST] = {"data lost", "The dependency replies, and then loses what it has not synced."},
 };
 

@@ -27,12 +27,13 @@ struct hunt_scope {
 
 /* How pressing a generator's next choice is. draw.c multiplies the generator's weight by a factor for each level. */
 enum work {
-	WORK_NONE,   /* the options exclude the generator, or it has nothing to hit */
-	WORK_STALE,  /* it would repeat or vary what it has tried, or has little to aim at */
-	WORK_NEW,    /* it has something untried, or chooses at random and never runs out */
-	WORK_EARLY,  /* the choice is from a short list, or an earlier result or an option points to it */
-	WORK_URGENT, /* even the shortest hunt should try the choice, as when the user or a retested find names it */
-	WORK_SCHEDULED, /* the run belongs to a fixed schedule of the generator, which leads it without using its share */
+	WORK_NONE,      /* the options exclude the generator, or it has nothing to hit */
+	WORK_STALE,     /* it would repeat or vary what it has tried, or has little to aim at */
+	WORK_NEW,       /* it has something untried, or chooses at random and never runs out */
+	WORK_EARLY,     /* the choice is from a short list, or an earlier result or an option points to it */
+	WORK_URGENT,    /* even the shortest hunt should try the choice, as when the user or a retested find names it */
+	WORK_SCHEDULED, /* the run belongs to a fixed schedule of the generator, which leads it without using its share
+			 */
 };
 
 /*

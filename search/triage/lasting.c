@@ -140,7 +140,8 @@ static void note_slow_recovery(struct trial *t, struct find *find)
 	}
 }
 
-/* Adds the hints for a find that needs a dependency's power loss, or a long outage for which simrun quiet has waited. */
+/* Adds the hints for a find that needs a dependency's power loss, or a long outage for which simrun quiet has waited.
+ */
 static void note_dependency_faults(struct trial *t, struct find *find)
 {
 	plan_each(entry, &find->record.plan) {
@@ -155,9 +156,10 @@ static void note_dependency_faults(struct trial *t, struct find *find)
 				    plan_target(entry), reply->request);
 		if (f->delays_quiet && f->restarts_when_quiet && fault_spec_duration(f) > USUAL_OUTAGE_NS &&
 		    !(first && fails_after_recovery(&t->res, first)))
-			find_say_as(&find->record.notes, ROLE_HINT,
-				    "if the service need not survive so long an outage, add -faults +%s:downtime=1s..10s",
-				    f->kind->name);
+			find_say_as(
+				&find->record.notes, ROLE_HINT,
+				"if the service need not survive so long an outage, add -faults +%s:downtime=1s..10s",
+				f->kind->name);
 	}
 }
 

@@ -214,9 +214,9 @@ static void observe_send(struct call *c, const struct node *n, struct file *f)
 static void note_lookup(struct call *c, const struct node *n)
 {
 	struct observed_node *on = &c->sim->observer->node[n->index];
-	const bool may_look_up =
-		(c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2)) || c->nr == SYS_connect || c->nr == SYS_sendto ||
-		c->nr == SYS_newfstatat; /* Go only checks whether /etc/hosts has changed */
+	const bool may_look_up = (c->row->flags & (SYSF_OPEN_ARG1 | SYSF_OPEN_ARG2)) || c->nr == SYS_connect ||
+				 c->nr == SYS_sendto ||
+				 c->nr == SYS_newfstatat; /* Go only checks whether /etc/hosts has changed */
 
 	if (may_look_up && !on->looks_up_names && samples_races(c->sim) && !node_is_dependency(n) &&
 	    fault_is_past_first_lookups(c))

@@ -35,7 +35,7 @@ struct fault_trigger {
 };
 
 #define DATA_ANY "." /* the expression that every message matches */
-#define FAULT_TRIGGER_KEYS \
+#define FAULT_TRIGGER_KEYS                                                                                             \
 	"event, output, log, data, text, request, reply-to, size, position, start-of, end-of, syscall, since, lag, nth"
 
 /* Whether the trigger can occur many times. on= and when= then select among its occurrences, not among syscalls. */

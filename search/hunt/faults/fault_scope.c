@@ -253,8 +253,7 @@ static void describe_dependencies(const struct profile *p, struct hunt_scope *ou
 	for (size_t i = 0; i < p->seen.run.nnodes; i++)
 		if (p->seen.node[i].is_dependency)
 			buf_addf(&list, "%s%s",
-				 list.len ? ", "
-					  : "disk faults, clocks, threads and start-up of dependencies: ",
+				 list.len ? ", " : "disk faults, clocks, threads and start-up of dependencies: ",
 				 p->seen.node[i].name);
 	add_phrase(&out->untested, &list, "");
 }

@@ -185,7 +185,8 @@ static bool shows_long_timeout(const struct hunt_context *h)
 	return false;
 }
 
-/* Returns whether the tour of a service gives the node its long outages. It cannot lengthen `simrun workload` for them. */
+/* Returns whether the tour of a service gives the node its long outages. It cannot lengthen `simrun workload` for them.
+ */
 static bool is_toured(const struct hunt_context *h, unsigned node)
 {
 	return ((h->toured_nodes & h->profile.dependencies) >> node & 1) && !h->has_generated_load;
@@ -198,7 +199,8 @@ static bool is_toured(const struct hunt_context *h, unsigned node)
  */
 static uint64_t openings_left(const struct hunt_context *h, unsigned node)
 {
-	const uint64_t all = 1 + ((h->profile.dependencies >> node & 1) && shows_long_timeout(h) && !is_toured(h, node));
+	const uint64_t all =
+		1 + ((h->profile.dependencies >> node & 1) && shows_long_timeout(h) && !is_toured(h, node));
 
 	return all - MIN(map_count(&h->tries, node_key(node)), all);
 }
@@ -271,7 +273,8 @@ static void draft_outage(struct draft *d)
 	const unsigned node = (unsigned)least_tried_node(d->h);
 	const uint64_t openings = openings_left(d->h, node);
 	const int64_t usual_ns = d->profile->longest_ns;
-	const bool may_be_long = openings ? openings == 1 && !is_toured(d->h, node) : percent_chance(d->rng, LONG_PERCENT);
+	const bool may_be_long =
+		openings ? openings == 1 && !is_toured(d->h, node) : percent_chance(d->rng, LONG_PERCENT);
 	const int64_t wanted_ns = may_be_long ? choose_long_outage_ns(d, openings) : 0;
 	int64_t long_ns = MIN(wanted_ns, longest_allowed_outage_ns(d->h));
 	struct chosen_fault f = {.node = node, .when = draft_random_time(d, 10, openings ? 40 : 90)};
@@ -532,7 +535,8 @@ static void describe_outages(void *self, struct hunt_scope *scope)
 		return;
 	if (longest_allowed_outage_ns(h) < LONGEST_OUTAGE_NS)
 		strvec_add(&scope->untested, "outages that outlast both the workload and half of the liveness limit");
-	if (map_count(&h->tries, mix_text(0, "long outages")) || longest_allowed_outage_ns(h) <= hunt_workload(h)->longest_ns)
+	if (map_count(&h->tries, mix_text(0, "long outages")) ||
+	    longest_allowed_outage_ns(h) <= hunt_workload(h)->longest_ns)
 		return;
 	strvec_addf(&scope->untested, "long outages (%s)",
 		    h->options->faults.preset == LEVEL_MILD || !has_free_length(h) ? "left out by the options"

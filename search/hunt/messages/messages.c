@@ -272,7 +272,8 @@ static bool goes_before(const struct mover *mv, const struct message_class *a, c
 						: count_tried_moves(a) < count_tried_moves(b);
 }
 
-/* Returns whether a write of a service still lacks one of the faults that lose, cut or refuse a message, or crash a node. */
+/* Returns whether a write of a service still lacks one of the faults that lose, cut or refuse a message, or crash a
+ * node. */
 static bool has_untried_write(const struct mover *mv)
 {
 	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
@@ -304,8 +305,7 @@ static bool pick(const struct mover *mv, const struct attempts *g, struct attemp
 						goes_before(mv, cls, &mv->classes.v[best->cls]));
 
 			if (!is_better || (prefers_writes && move < MOVE_LOSE_REPLY && !cls->operation.changes) ||
-			    !move_is_possible(mv, cls, move) ||
-			    (g->n && !free_message_in_group(mv, g, cls, move)))
+			    !move_is_possible(mv, cls, move) || (g->n && !free_message_in_group(mv, g, cls, move)))
 				continue;
 			least = score;
 			*best = (struct attempt){.cls = i, .move = move};
@@ -461,8 +461,8 @@ static void lead(struct mover *mv, struct recipe *t)
 	while (takes_more && left_ns > 0 && g->n < GROUP_MAX && pick(mv, g, &g->v[g->n]))
 		left_ns -= add_attempt(
 			mv, g, free_message_in_group(mv, g, &mv->classes.v[g->v[g->n].cls], g->v[g->n].move), t);
-	t->is_complete = g->is_first_pass || (g->n == 1 && !cls->tries[g->v->move]) || g->v->move == MOVE_OVERDUE_REPLY ||
-			 g->v->move >= MOVE_LONG_OUTAGE;
+	t->is_complete = g->is_first_pass || (g->n == 1 && !cls->tries[g->v->move]) ||
+			 g->v->move == MOVE_OVERDUE_REPLY || g->v->move >= MOVE_LONG_OUTAGE;
 	cls->tries[g->v->move] += g->n == 1;
 	recipe_repeat(t, mv->h->profile.seed, t->first_fault_ns);
 }

@@ -474,8 +474,8 @@ static int64_t gap_of(struct mover *mv, const struct message_class *cls, const s
 }
 
 /* Appends any move but the tour's restarts, as move_add() describes. */
-static void add_ordinary(struct mover *mv, const struct message_class *cls, const struct sent_message *m, enum move form,
-			 struct plan *plan)
+static void add_ordinary(struct mover *mv, const struct message_class *cls, const struct sent_message *m,
+			 enum move form, struct plan *plan)
 {
 	const enum move move = base_move(form);
 	struct fault_spec fault = fault_spec_of(moves[move].kind);

@@ -20,8 +20,9 @@ struct mover {
 	double usual_cost;           /* the cost of a run after start-up, in syscalls */
 	bool has_tour;               /* the hunt has the tour of a service */
 	struct toured_node {
-		int64_t outage_ns, endured_ns; /* if the test gave up: the next outage, and for how long it had waited */
-		bool has_not_recovered;        /* from the loss of its unsynced data */
+		int64_t outage_ns,
+			endured_ns;     /* if the test gave up: the next outage, and for how long it had waited */
+		bool has_not_recovered; /* from the loss of its unsynced data */
 	} toured[OBSERVED_NODES_MAX];
 };
 

@@ -166,8 +166,10 @@ void tour_learn(struct mover *mv, struct message_class *cls, const struct plan_e
 	node->has_not_recovered |= fault->spec.may_exhaust_client == EXHAUSTS_BY_LOSS;
 	if (fault->spec.may_exhaust_client != EXHAUSTS_IN_TOUR || !res->out_of_retries)
 		return;
-	/* Repeat the cell with half of the outage that the test has endured. The node's later cells keep that length. */
-	node->outage_ns = MAX(MIN(endured_ns, fault_spec_duration(&fault->spec)) / 2 / NS_PER_S * NS_PER_S, USUAL_OUTAGE_NS);
+	/* Repeat the cell with half of the outage that the test has endured. The node's later cells keep that length.
+	 */
+	node->outage_ns =
+		MAX(MIN(endured_ns, fault_spec_duration(&fault->spec)) / 2 / NS_PER_S * NS_PER_S, USUAL_OUTAGE_NS);
 	node->endured_ns = endured_ns;
 	cls->tries[MOVE_LONG_OUTAGE] = 0;
 }
@@ -181,9 +183,11 @@ void tour_describe(const struct mover *mv, struct hunt_scope *scope)
 
 		duration_print(mv->toured[i].endured_ns / NS_PER_S * NS_PER_S, endured, sizeof endured);
 		if (mv->toured[i].endured_ns)
-			strvec_addf(&scope->untested, "longer outages of `%s` (the test gave up after %s)", name, endured);
+			strvec_addf(&scope->untested, "longer outages of `%s` (the test gave up after %s)", name,
+				    endured);
 		if (mv->toured[i].has_not_recovered)
-			strvec_addf(&scope->untested, "a power loss of `%s` (it did not recover; try -durable setup)", name);
+			strvec_addf(&scope->untested, "a power loss of `%s` (it did not recover; try -durable setup)",
+				    name);
 		if (scope->untested.n > known)
 			scope->note = scope->note ?: scope->untested.v[known];
 	}

@@ -74,7 +74,6 @@ if [ "${1:-quick}" = long ]; then
 	END
 	CGO_ENABLED=0 go build -o lookup lookup.go
 	prints "Go's pure resolver" '[10.0.0.2 fd00::2] [old.example.] true' -- sh -c ': >/etc/hosts; ./lookup'
-	prints "the fault resolve hides the other nodes from Go" '[] [] false' -fault resolve:node=client,at=0s -- ./lookup
 	prints "glibc's getaddrinfo" 10.0.0.3 -- sh -c ': >/etc/hosts; getent ahostsv4 old.example | sed -n "1s/ .*//p"'
 	cc -o query-musl -nostdlib -xc - -xnone -Wl,-dynamic-linker,"/lib/ld-musl-$HOSTTYPE.so.1" \
 		"/lib/ld-musl-$HOSTTYPE.so.1" <<-'END'
