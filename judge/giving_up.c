@@ -178,12 +178,12 @@ enum giving_up giving_up_of(const struct run_config *cfg, const struct run_resul
 		return GIVING_UP_NO;
 	end = client_end_of(cfg, res);
 	plan_from_result(&applied, &res->plan);
-	if (end != END_NOT_BY_CLIENT && ends_in_tour_outage(res, &applied, failure_time(res)))
+	if (end != END_NOT_BY_CLIENT
+		    ? ends_in_tour_outage(res, &applied, failure_time(res))
+		    : quotes_restarted_server(res) && ends_in_tour_outage(res, &applied, res->virtual_ns))
 		answer = GIVING_UP_CERTAIN;
 	else if (end != END_NOT_BY_CLIENT)
 		answer = judge_client(res, end, &applied);
-	else if (quotes_restarted_server(res) && ends_in_tour_outage(res, &applied, res->virtual_ns))
-		answer = GIVING_UP_CERTAIN;
 	plan_clear(&applied);
 	return answer == GIVING_UP_POSSIBLE && cfg->giving_up == GIVING_UP_CONFIRMED ? GIVING_UP_CERTAIN : answer;
 }

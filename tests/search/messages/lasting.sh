@@ -70,7 +70,8 @@ retries() {
 	exits 1 'but not if the worker has dropped the job' ./hunt "$worker './till 40 && : >paid; sleep 999' & ./till 70 'GET /paid'"
 	exits 1 'nor a client that has seen a wrong state' ./hunt "./till 40 || ! ./till 1 'GET /till'"
 	answers 1 'nor one that runs out of descriptors' 'at every retry' ./hunt 'ulimit -n 50; LEAK=1 ./till 999'
-	answers 1 'shrinking finds how many retries matter' 'at every retry \(30 times\)' ./hunt './till 999 | grep -qE " ([12]?[0-9]|30)$"'
+	answers 1 'shrinking finds how many retries matter' 'at every retry \(30 times\)' \
+		./hunt './till 999 | grep -qE " ([12]?[0-9]|30)$"' -faults lost-message,lasts=retries
 	answers 2 "a fault at the test's own check names the exemption" 'add -faults exempt=driver' \
 		./hunt "$worker './till 999; sleep 999' & sleep 9; ./till 1 'GET /till'" -faults lost-message
 }
