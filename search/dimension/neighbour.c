@@ -12,6 +12,8 @@
 enum { SEED_MAX = 999999999 };
 /* In one of this many runs, follow_loss() leaves a fault its named syscall. */
 enum { KEEP_SYSCALL_ONE_IN = 2 };
+/* Of the neighbours with another seed, one in this many always has that seed from the beginning, to vary start-up. */
+enum { OWN_STARTUP_ONE_IN = 4 };
 
 /*
  * The changes that neighbours make. SEED picks another seed, MOVE varies the faults and switches, RESEED changes the
@@ -41,6 +43,23 @@ bool neighbours_wait_for_sync(const struct neighbourhood *around)
 		if (loses_at_fixed_time(&entry->spec))
 			return true;
 	return false;
+}
+
+void neighbours_share_startup(struct neighbourhood *around, struct startup_end end, const struct plan *applied)
+{
+	enum { LONG_CALLS = 2000, LONG_PARTS = 3 }; /* a long start-up has so many syscalls, and a third of the run's */
+	bool has_fault = false;
+
+	if (!(end.said || end.served) || end.calls < LONG_CALLS || end.calls * LONG_PARTS < around->calls)
+		return;
+	/* Only faults show where a failure begins. One that needs a switch or just a seed may begin in start-up. */
+	plan_each(entry, applied) {
+		if (fault_spec_is_fault(&entry->spec) && plan_fired_at(entry) < end.time_ns)
+			return;
+		has_fault |= fault_spec_is_fault(&entry->spec);
+	}
+	if (has_fault && !json_array_size(around->stored.cfg.switches))
+		around->startup = end;
 }
 
 /* Sets the fault's lose= to `losses`, with the pattern of each ACTION:PATTERN@N replaced by "*". */
@@ -141,6 +160,24 @@ static unsigned changes_of(uint64_t number, bool is_distant)
 	return nth < TURNS || (what & (MOVE | RESEED)) ? what : what | SEED;
 }
 
+/*
+ * Makes the candidate, which has got another seed and perhaps another policy, begin with the stored ones and change to
+ * its own at the end of start-up. The plan's later reseeds get the new seed too, or they would undo the change.
+ */
+static void reseed_after_startup(const struct neighbourhood *around, struct candidate *c)
+{
+	const int64_t end_ns = around->startup.time_ns;
+	struct fault_spec *reseed = &plan_insert_reseed(c->plan, c->plan->n, "retest", c->cfg.seed, end_ns)->spec;
+
+	if (c->cfg.sched == SCHED_POLICY_AUTO)
+		fault_spec_put(reseed, "sched", sched_policy_for(c->cfg.sched, c->cfg.seed));
+	plan_each(entry, c->plan)
+		if (entry->spec.kind == reseed->kind && entry->spec.at_ns >= end_ns)
+			fault_spec_put(&entry->spec, "seed", (int64_t)c->cfg.seed);
+	c->cfg.seed = around->stored.cfg.seed;
+	c->cfg.sched = around->stored.cfg.sched;
+}
+
 /* Changes the candidate, a copy of the stored run, into the neighbour with this number. */
 static void vary(const struct neighbourhood *around, uint64_t number, bool is_distant, struct candidate *c)
 {
@@ -184,6 +221,8 @@ static void vary(const struct neighbourhood *around, uint64_t number, bool is_di
 	if (what & SEED || (plan_same_faults(around->stored.plan, c->plan) && !c->cfg.switches)) {
 		c->cfg.seed = seed;
 		dimensions_vary(DIMENSION_POLICY, &v, c);
+		if (around->startup.time_ns && rng_below(&rng, OWN_STARTUP_ONE_IN))
+			reseed_after_startup(around, c);
 	}
 }
 
@@ -207,7 +246,7 @@ static void make_profile_run(struct candidate *c)
 
 /*
  * Sets the times at which the neighbour takes snapshots. They are spread evenly over the part of the run that it shares
- * with the stored run, and so with other neighbours.
+ * with the stored run, and so with other neighbours. One more is at the end of a shared start-up.
  */
 static void choose_snapshots(const struct neighbourhood *around, struct trial *n)
 {
@@ -234,6 +273,10 @@ static void choose_snapshots(const struct neighbourhood *around, struct trial *n
 			shared = MIN(shared, (int64_t)json_integer_value(json_object_get(own, "from_ns")));
 	}
 	n->points.min_syscalls = SNAPSHOT_GAIN_MIN;
+	if (around->startup.time_ns <= shared) {
+		n->points.after_setup = around->startup.said;
+		snapshot_points_add(&n->points, around->startup.said ? 0 : around->startup.time_ns);
+	}
 	for (int64_t i = 1; i < PARTS && around->length_ns / PARTS * i <= shared; i++)
 		snapshot_points_add(&n->points, around->length_ns / PARTS * i);
 }

@@ -6,6 +6,7 @@
 #ifndef SEARCH_DIMENSION_NEIGHBOUR_H
 #define SEARCH_DIMENSION_NEIGHBOUR_H
 
+#include "run/observed.h"
 #include "search/dimension/bounds.h"
 #include "trial/trial.h"
 
@@ -28,7 +29,15 @@ struct neighbourhood {
 	uint64_t calls;          /* the greater number of syscalls of those two runs */
 	const int64_t *timeouts; /* those that today's code uses in a run without faults; may be NULL */
 	unsigned ntimeouts;
+	struct startup_end startup; /* of the start-up that most neighbours share; zero if they share none */
 };
+
+/*
+ * Lets most neighbours repeat the stored run's start-up, which ends at `end`, and get their own seed only afterwards.
+ * They can then continue from a snapshot. It does nothing if start-up is short, or if the failure may depend on it.
+ * `applied` is the stored plan with its outcomes in today's code. Call it when around->calls is known.
+ */
+void neighbours_share_startup(struct neighbourhood *around, struct startup_end end, const struct plan *applied);
 
 /*
  * Returns whether the stored plan has a power loss with lose= at a fixed time. Most runs that only shift that time miss

@@ -136,6 +136,7 @@ static struct neighbour_results try_some_neighbours(struct shrinker *s, const js
 					 (uint64_t)NEIGHBOURS_MIN);
 	}
 	r.wanted = MIN(r.wanted, most);
+	neighbours_share_startup(&around, s->startup, s->best.plan);
 	for (unsigned i = 0; i < r.wanted && !r.fails_alike && !s->e.msg[0]; i++) {
 		const enum probe_result outcome = run_neighbour(s, &around, NEIGHBOUR_VARIED + i);
 
