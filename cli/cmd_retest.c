@@ -33,7 +33,7 @@ static const struct option own_options[] = {
 	{"seed", .help = "choose other runs; default 1"},
 	{"until-fail", .help = "go on to the next RUN at the first failure"},
 	{"max-failures", .help = "go on to the next RUN after this many failures"},
-	{"for", .help = "go on to the next RUN after this wall-clock time"},
+	{"for", .help = "stop searching after this wall-clock time, for each RUN"},
 	{"json", .help = "write one JSON object per run; - is standard output"},
 	{"junit", .help = "write JUnit XML with one test case for each RUN"},
 	OPTIONS_END,

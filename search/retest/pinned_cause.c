@@ -3,24 +3,23 @@
  * it would only list, and compares their causes with the stored one. Conversely, a known bug can have the stored
  * symptom, so a retest shrinks such a failure before it fails.
  */
-#include "report/find/describe.h"
+#include "report/find/cause_lines.h"
 #include "search/retest/retest.h"
 
 #include "base/mem.h"
 #include "base/parse/json_get.h"
 #include "base/remove_tree.h"
 #include "engine/threads/result.h"
+#include "run/result/cost.h"
 #include "search/shrink/shrink_run.h"
+#include "search/triage/budget.h"
 #include "search/triage/signature.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 
-enum {
-	SHRINK_RUNS = 40, /* for each failure */
-	CAUSES_PARTS = 3, /* the last third of -for is left for shrinking them */
-};
+enum { SHRINK_RUNS = 40 }; /* for each failure */
 
 static bool has_comparable_cause(const struct retest *r)
 {
@@ -28,56 +27,112 @@ static bool has_comparable_cause(const struct retest *r)
 }
 
 /*
- * Shrinks the saved run of a failure that so far does not fail the retest, and makes it fail the retest if it turns out
- * to have the stored failure's cause.
+ * Shrinks the kept run of the failure with index `group` into *found, within `max_ms` unless that is 0. Returns whether
+ * that has succeeded. It copies the failure's texts, which a later result may free while a side job waits.
  */
-static void examine(struct retest *r, size_t group, int64_t max_ms)
+static bool shrink_failure(struct retest *r, size_t group, int64_t max_ms, struct find_record *found)
 {
-	struct retest_failure *f = &r->failures[group];
-	char *to = xasprintf("%s.cause", f->dir);
-	const struct shrink_request request = {.to = to,
-					       .symptom = failure_key(&r->groups.v[group].failure),
-					       .max_runs = SHRINK_RUNS,
-					       .max_ms = max_ms};
-	struct find_record found = {.dir = xstrdup(f->dir)};
+	char *dir = xstrdup(r->failures[group].dir), *to = xasprintf("%s.cause", dir);
+	char *symptom = xstrdup(failure_key(&r->groups.v[group].failure));
+	const struct shrink_request request = {.to = to, .symptom = symptom, .max_runs = SHRINK_RUNS, .max_ms = max_ms};
 	struct shrink_report report;
-	struct err e = {0};
+	struct err e = {};
+	int rc;
 
-	if (shrink_run(&request, &found, &report, &e) < 0 && !report.signal)
-		reporter_message(&r->en.reporter, "the cause of %s is not known: %s", f->dir, e.msg);
-	r->en.tally.signal = report.signal;
-	r->lacks_cause |= found.cut_short && !report.signal;
-	for (size_t i = 0; i < found.causes.n && !f->counts; i++)
-		if (retest_matches_stored(r, NULL, &found.causes.v[i])) {
-			find_causes_text(&(struct causes){&found.causes.v[i], 1}, &f->cause);
-			retest_count_listed(r, group);
-		}
+	found->dir = xstrdup(dir);
+	rc = shrink_run(&request, found, &report, &e);
+	if (rc < 0 && !report.signal)
+		reporter_message(&r->en.reporter, "the cause of %s is not known: %s", dir, e.msg);
+	r->en.tally.signal = r->en.tally.signal ?: report.signal;
 	remove_tree_at(AT_FDCWD, to);
-	find_record_clear(&found);
+	free(dir);
 	free(to);
+	free(symptom);
+	return rc == 0;
 }
 
-bool retest_needs_time_for_causes(const struct retest *r)
+/* ---- other symptoms with the stored cause ---- */
+
+/* Is the side job that stores and shrinks the run of r->failures[r->compared], and looks for the stored cause in it. */
+static void compare_cause(void *ctx)
 {
-	return r->deadline_ms && r->nlisted && !r->checks_pin && !retest_first_failure(r) && has_comparable_cause(r) &&
-	       r->deadline_ms - sweep_now_ms() < r->options->for_s * 1000 / CAUSES_PARTS;
+	struct retest *r = ctx;
+	struct find_record found = {};
+	struct retest_failure *f;
+
+	retest_keep_failure(r, r->compared);
+	if (r->failures[r->compared].dir && !retest_first_failure(r) && !r->en.tally.signal)
+		shrink_failure(r, r->compared, r->deadline_ms ? MAX(r->deadline_ms - sweep_now_ms(), (int64_t)1) : 0,
+			       &found);
+	f = &r->failures[r->compared]; /* the search may have moved the array */
+	f->lacks_cause = found.cut_short;
+	for (size_t i = 0; i < found.causes.n && !f->cause.n && !f->counts; i++)
+		if (retest_matches_stored(r, NULL, &found.causes.v[i]))
+			find_say_causes(&f->cause, &(struct causes){&found.causes.v[i], 1});
+	find_record_clear(&found);
+	r->comparison = NULL;
 }
 
-void retest_compare_causes(struct retest *r)
+/*
+ * Returns the most important failure whose cause must still be compared with the stored one. Returns NULL if there is
+ * none, or if the retest fails anyway.
+ */
+static struct retest_failure *next_to_compare(const struct retest *r)
 {
-	if (!has_comparable_cause(r))
-		return;
-	for (size_t i = 0; i < r->groups.n && !retest_first_failure(r) && !r->en.tally.signal; i++) {
-		const int64_t left_ms = r->deadline_ms ? r->deadline_ms - sweep_now_ms() : 0;
+	struct retest_failure *next = NULL;
 
-		if (!r->failures[i].dir || outcome_of(&r->failures[i].res) != OUTCOME_FAILED)
-			continue;
-		if (r->deadline_ms && left_ms <= 0)
-			r->lacks_cause = true;
-		else
-			examine(r, i, left_ms);
+	if (r->checks_pin || !has_comparable_cause(r))
+		return NULL;
+	for (struct retest_failure *f = r->failures; f < r->failures + r->groups.n; f++) {
+		if (f->counts || f->cause.n)
+			return NULL;
+		if (!f->is_compared && outcome_of(&f->res) == OUTCOME_FAILED && !verdict_by_host(&f->res) &&
+		    retest_rank(r, f) < (next ? retest_rank(r, next) : RETEST_KEPT_MAX))
+			next = f;
 	}
-	r->lacks_cause &= !retest_first_failure(r);
+	return next;
+}
+
+/* Returns whether the account of search/triage/budget.h pays for shrinking the failure now. */
+static bool affords(const struct retest *r, const struct retest_failure *f)
+{
+	const struct balance balance = {.search_us = r->en.searching.cost_us,
+					.explaining_us = r->en.explaining.cost_us};
+
+	return budget_affords(
+		balance,
+		(struct claim){.urgency = URGENCY_SPARE, .run_us = run_cost_us(&f->res), .runs_left = SHRINK_RUNS});
+}
+
+/*
+ * Without -for, comparisons wait for the last result. Which run represents a failure is then independent of -j, and a
+ * retest that fails anyway needs none. With -for they may also run earlier, because the search could take all the time.
+ */
+struct side_job *retest_choose_comparison(void *ctx, bool is_last)
+{
+	struct retest *r = ctx;
+	const bool has_all_results = is_last && r->en.tally.done == r->sorts.len;
+	struct retest_failure *f;
+
+	if (r->comparison || r->en.tally.signal || *r->en.e.msg || deadline_has_passed(r->deadline_ms))
+		return r->comparison;
+	f = next_to_compare(r);
+	if (!f || !(has_all_results || (r->deadline_ms && affords(r, f))))
+		return NULL;
+	f->is_compared = true;
+	r->compared = (size_t)(f - r->failures);
+	return r->comparison = side_job_new(compare_cause, r);
+}
+
+void retest_count_same_cause(struct retest *r)
+{
+	r->lacks_cause = next_to_compare(r);
+	for (size_t i = 0; i < r->groups.n; i++) {
+		r->lacks_cause |= r->failures[i].lacks_cause;
+		if (r->failures[i].cause.n && !retest_first_failure(r))
+			retest_count_listed(r, i);
+	}
+	r->lacks_cause &= !retest_first_failure(r) && !r->en.tally.signal;
 }
 
 bool retest_exempts_own_race(const struct retest *r)
@@ -119,29 +174,18 @@ void retest_find_known_cause(struct retest *r)
 {
 	const struct retest_failure *f = retest_first_failure(r);
 	const struct failure *failure = f ? &r->groups.v[f - r->failures].failure : NULL;
-	struct shrink_request request = {.max_runs = SHRINK_RUNS, .max_ms = r->options->for_s * 1000};
-	struct shrink_report report;
 	struct find *found;
-	struct err e = {0};
-	char *to;
 
 	if (!f || !f->same || !f->dir || r->en.tally.signal || !has_comparable_cause(r) || !may_be_known(r, failure))
 		return;
 	found = xnew(struct find);
-	found->record.dir = xstrdup(f->dir);
-	request.to = to = xasprintf("%s.cause", f->dir);
-	request.symptom = failure_key(failure);
-	if (shrink_run(&request, &found->record, &report, &e) == 0 && !report.signal) {
+	if (shrink_failure(r, (size_t)(f - r->failures), r->options->for_s * 1000, &found->record) &&
+	    !r->en.tally.signal) {
 		find_explain(found);
 		if (found->avoidance.remedy && signature_is_located(signature(found)) &&
 		    !has_stored_cause(r, &found->record.causes))
 			r->met_pin = finds_accepting_pin(r->known, found, &r->subject.o.cfg);
 		r->met_remedy = r->met_pin ? json_incref(found->avoidance.remedy) : NULL;
-	} else if (!report.signal) {
-		reporter_message(&r->en.reporter, "the cause of %s is not known: %s", f->dir, e.msg);
 	}
-	r->en.tally.signal = report.signal;
-	remove_tree_at(AT_FDCWD, to);
 	find_free(found);
-	free(to);
 }

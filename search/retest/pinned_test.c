@@ -517,7 +517,7 @@ void pinned_test_check(const struct pinned_test *p, struct run_result *res)
 
 /* ---- the report ---- */
 
-static void print_selection(const struct pinned_test *p, FILE *out)
+static void describe_selection(const struct pinned_test *p, struct console_text *out)
 {
 	const struct listed_test *victim = p->origin.subtest ? unit_subtest(p->victim, p->origin.subtest) : p->victim;
 	const struct runner *runner = p->unit->runner;
@@ -532,34 +532,30 @@ static void print_selection(const struct pinned_test *p, FILE *out)
 	add_names(&line, victim ? " with " : "", &others);
 	if (runner != &any_runner)
 		buf_addf(&line, ", %s natively by %s", runner->builds ? "built" : "listed", runner->name);
-	fprintf(out, "  test: %s\n", line.data);
+	console_say(out, "  test: %s", line.data);
 	buf_clear(&line);
 	free(others.v);
 }
 
-void pinned_test_print(const struct pinned_test *p, FILE *out)
+void pinned_test_describe(const struct pinned_test *p, struct console_text *out)
 {
 	const struct runner *runner = p->listing.runner;
+	struct buf gaps = {0};
 
 	if (p->unit && !p->unproven.len)
-		print_selection(p, out);
-	gaps_each(entry, &p->gaps) {
-		struct buf sentence = {0};
-
-		gap_say(&sentence, entry.gap, entry.subject);
-		fprintf(out, "warning: %s", sentence.data);
-		buf_clear(&sentence);
-	}
+		describe_selection(p, out);
+	gaps_each(entry, &p->gaps)
+		gap_say(&gaps, entry.gap, entry.subject);
+	console_add_each(out, FORM_WARNING, gaps.data);
+	buf_clear(&gaps);
 	if (p->is_prebuilt)
-		fputs("hint: run simrun flaky -list first, which builds the test\n", out);
+		console_add(out, FORM_HINT, "run simrun flaky -list first, which builds the test");
 	if (runner == &ctest_runner || runner == &googletest_runner)
-		fprintf(out, "note: %s builds nothing; after a change, build the tests before retest\n", runner->name);
+		console_say(out, "note: %s builds nothing; after a change, build the tests before retest",
+			    runner->name);
 	/* The adapter's own entry is about other tests. Those of wrappers may be steps of the build. */
-	for (size_t i = runner && runner->left_out; i < p->listing.left_out.n; i++) {
-		fputs("note: retest did not run ", out);
-		printable_put(out, p->listing.left_out.v[i]);
-		fputc('\n', out);
-	}
+	for (size_t i = runner && runner->left_out; i < p->listing.left_out.n; i++)
+		console_add(out, FORM(.label = "note:"), "retest did not run %s", p->listing.left_out.v[i]);
 }
 
 void pinned_test_clear(struct pinned_test *p)

@@ -51,8 +51,8 @@ bool pinned_test_verify(struct pinned_test *p, struct engine *en, struct err *e)
  * before that is counted.
  */
 void pinned_test_check(const struct pinned_test *p, struct run_result *res);
-/* Prints lines on which tests ran, and on what was not built or not verified. */
-void pinned_test_print(const struct pinned_test *p, FILE *out);
+/* Adds lines on which tests ran, and on what was not built or not verified. */
+void pinned_test_describe(const struct pinned_test *p, struct console_text *out);
 void pinned_test_clear(struct pinned_test *p);
 
 #endif

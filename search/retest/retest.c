@@ -7,6 +7,7 @@
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/retest/rehunt.h"
+#include "search/triage/budget.h"
 #include "search/triage/own_syncs.h"
 #include "store/migrate/retest.h"
 
@@ -83,16 +84,26 @@ static void note_json(struct retest *r, const struct trial *t, enum retest_sort 
 	json_array_set_new(r->objects, t->run - 1, j);
 }
 
+/* Records what the stored run or the run without faults has shown. The other neighbours are derived from that. */
 static void note_first_runs(struct retest *r, struct trial *t)
 {
+	struct observed stored;
+	struct plan applied;
+
 	if (t->run - 1 == NEIGHBOUR_STORED)
 		result_copy(&r->stored, &t->res);
 	else
 		plan_copy(&r->around.profile, trial_applied(t));
-	if (verdict_by_host(&t->res)) /* where the wall-clock limit ends a run depends on the host */
+	if (!verdict_by_host(&t->res)) { /* where the wall-clock limit ends a run depends on the host */
+		r->around.length_ns = MAX(r->around.length_ns, t->res.virtual_ns);
+		r->around.calls = MAX(r->around.calls, t->res.calls);
+	}
+	if (r->runs[SORT_CLOSE].done < NEIGHBOUR_VARIED - 1 || verdict_by_host(&r->stored))
 		return;
-	r->around.length_ns = MAX(r->around.length_ns, t->res.virtual_ns);
-	r->around.calls = MAX(r->around.calls, t->res.calls);
+	observed_view(&r->stored.observed, &stored);
+	plan_from_result(&applied, &r->stored.plan);
+	neighbours_share_startup(&r->around, stored.run.startup, &applied);
+	plan_clear(&applied);
 }
 
 /*
@@ -164,7 +175,7 @@ static void result(void *ctx, struct trial *t)
 	if (r->options->json_path)
 		note_json(r, t, sort, same, listed);
 	if (outcome_is_bad(&t->res))
-		retest_add_failure(r, t, sort, !listed);
+		retest_add_failure(r, t, !listed);
 	if (sort == SORT_CLOSE)
 		tally_add(&r->close, t);
 }
@@ -213,7 +224,7 @@ static enum source_answer next(void *ctx, uint64_t number, struct trial *t)
 
 	if (number >= NEIGHBOUR_VARIED && r->runs[SORT_CLOSE].done < NEIGHBOUR_VARIED)
 		return SOURCE_WAIT;
-	if (r->en.tally.worst == STATUS_HARNESS || retest_needs_time_for_causes(r))
+	if (r->en.tally.worst == STATUS_HARNESS)
 		return SOURCE_END;
 	if (sort == SORT_HUNTED) {
 		const enum source_answer answer = rehunt_next(r->hunt, t);
@@ -237,6 +248,8 @@ static enum source_answer next(void *ctx, uint64_t number, struct trial *t)
 	buf_addc(&r->sorts, (char)sort);
 	t->run = number + 1;
 	t->confirm = true;
+	t->cfg.brief_stacks = false;                  /* the report shows these runs, and not their repetitions */
+	t->cfg.observe |= number == NEIGHBOUR_STORED; /* shows where start-up ends */
 	return SOURCE_TRIAL;
 }
 
@@ -342,19 +355,20 @@ static void conclude(struct retest *r)
 		tally_worsen(tally, STATUS_UNKNOWN);
 }
 
-static void run_all(struct retest *r, const char *from)
+static void run_all(struct retest *r)
 {
 	if (r->subject.failure || r->subject.o.cfg.until_output) {
 		r->hunt = rehunt_new(&r->around, (r->options->max_runs + 1) / 2);
 		r->at_sites = rehunt_at_sites(&r->around, (r->options->max_runs + 3) / 4);
 	}
 	if (r->options->for_s)
-		r->deadline_ms = sweep_now_ms() + r->options->for_s * 1000;
+		r->deadline_ms = sweep_now_ms() + budget_deadline_ms(r->options->for_s * 1000);
 	engine_run(&r->en, &(struct source){.ctx = r,
 					    .count = r->options->max_runs,
 					    .next = next,
 					    .result = result,
 					    .progress = progress,
+					    .side_job = retest_choose_comparison,
 					    .knows = knows,
 					    .until_fail = r->options->until_fail,
 					    .for_ms = r->options->for_s * 1000});
@@ -366,19 +380,19 @@ static void run_all(struct retest *r, const char *from)
 	if (r->at_sites)
 		rehunt_end(r->at_sites, &r->tested);
 	r->at_sites = NULL;
+	retest_count_same_cause(r);
 	retest_join_same_runs(r);
 	if (!r->checks_pin)
-		retest_keep_failures(r, from);
+		retest_keep_failures(r);
 	retest_find_known_cause(r);
-	retest_compare_causes(r);
 	conclude(r);
 }
 
 void retest_run(struct retest *r)
 {
 	const int64_t started_ms = sweep_now_ms();
-	char *from = getcwd(NULL, 0);
 
+	r->from = getcwd(NULL, 0);
 	r->status = subject_enter(&r->subject, r->name, &r->e);
 	if (r->status == STATUS_PASS) {
 		subject_override_env(&r->subject, r->options);
@@ -388,18 +402,18 @@ void retest_run(struct retest *r)
 		r->status = pinned_test_prepare(&r->test, &r->subject, r->name, &r->e);
 	if (r->status == STATUS_PASS) {
 		if (configure(r) == 0 && pinned_test_verify(&r->test, &r->en, &r->e))
-			run_all(r, from);
+			run_all(r);
 		if (engine_take_error(&r->en, &r->e))
 			tally_worsen(&r->en.tally, STATUS_HARNESS);
 		r->status = engine_close(&r->en);
 	}
 	r->elapsed_ms = sweep_now_ms() - started_ms;
-	free(from);
 }
 
 void retest_clear(struct retest *r)
 {
 	retest_clear_failures(r);
+	free(r->from);
 	free(r->hits);
 	buf_clear(&r->doubt);
 	buf_clear(&r->gaps);

@@ -13,24 +13,24 @@
 #include "search/triage/finds.h"
 #include "store/pin/subject.h"
 
-#include <stdio.h>
-
 enum { RETEST_RUNS_DEFAULT = 100, RETEST_RUNS_MAX = 1000000 };
+enum { RETEST_KEPT_MAX = 5 }; /* so many of the most important failures get a run directory */
 
 /* Where a run of a retest comes from: a close neighbour, a distant neighbour, or one of the hunts. */
 enum retest_sort { SORT_CLOSE, SORT_DISTANT, SORT_HUNTED, SORTS };
 
 /* The runs with one symptom that did not pass, represented by the first of them. */
 struct retest_failure {
-	bool counts;        /* the failure fails the retest; otherwise it is only listed */
-	bool is_accepted;   /* a listed failure that -known or the bounds accept; any other is unclear */
-	uint64_t number;    /* the number of the run that the members below describe; runs that count are preferred */
-	bool same;          /* the run has the stored symptom */
-	struct buf cause;   /* printable lines on its cause, if it counts only because it has the stored cause */
-	struct buf runs;    /* the numbers of all runs with the symptom, each as a uint64_t */
-	struct strvec also; /* the texts of the further symptoms that exactly those runs have */
-	enum retest_sort sort;
-	struct candidate run; /* owns its plan, its switches and its thread profile */
+	bool counts;      /* the failure fails the retest; otherwise it is only listed */
+	bool is_accepted; /* a listed failure that -known or the bounds accept; any other is unclear */
+	uint64_t number;  /* the number of the run that the members below describe; runs that count are preferred */
+	bool same;        /* the run has the stored symptom */
+	bool is_compared; /* a side job has begun to compare the run's cause with the stored one */
+	bool lacks_cause; /* the deadline has ended that comparison */
+	struct find_lines cause; /* describes the run's cause, if that comparison has found the stored one */
+	struct buf runs;         /* the numbers of all runs with the symptom, each as a uint64_t */
+	struct strvec also;      /* the texts of the further symptoms that exactly those runs have */
+	struct candidate run;    /* owns its plan, its switches and its thread profile */
 	struct run_result res;
 	char *dir; /* its run directory, as the user can name it; NULL: none was kept */
 };
@@ -51,6 +51,7 @@ struct retest {
 	const json_t *avoided; /* the remedies of the known bugs that earlier attempts have met; may be NULL */
 	bool drops_no_switch;  /* the stored -no-switch is left out; see retest_exempts_own_race() */
 
+	char *from;                 /* the user's current directory; may be NULL */
 	json_t *avoiding;           /* owns the lists of options to which `avoided` has been added */
 	const struct find *met_pin; /* the pin of -known that explains the first failure, or NULL */
 	json_t *met_remedy;         /* what prevents that failure in today's code */
@@ -79,9 +80,11 @@ struct retest {
 	struct retest_failure *failures; /* one for each group */
 	struct retest_listed *listed;    /* the failures that are only listed */
 	size_t nlisted;
-	uint64_t *hits;      /* for each stored fault, the close runs in which it fired */
-	json_t *objects;     /* for -json, by the number of the run */
-	int64_t deadline_ms; /* of -for, as sweep_now_ms() counts; 0: none */
+	uint64_t *hits;              /* for each stored fault, the close runs in which it fired */
+	json_t *objects;             /* for -json, by the number of the run */
+	struct side_job *comparison; /* compares the cause of failures[compared] now; or NULL */
+	size_t compared;
+	int64_t deadline_ms; /* for comparing causes under -for, as sweep_now_ms() counts; 0: none */
 	bool lacks_cause;    /* the deadline came before the cause of a listed failure was known */
 	int64_t elapsed_ms;
 	struct err e; /* the error that prevented the retest */
@@ -97,6 +100,7 @@ void retest_run(struct retest *r);
  * vary it only slightly.
  */
 bool retest_misses(const struct retest *r, size_t i);
+/* Prints the report of one retest, with its secrets masked. */
 void retest_print(const struct retest *r, FILE *out);
 void retest_clear(struct retest *r);
 
@@ -110,7 +114,7 @@ void retest_treat_match_as_failure(struct run_result *res);
 /* Returns whether `failure` has the stored symptom, or `cause` is the stored cause. Either may be NULL. */
 bool retest_matches_stored(const struct retest *r, const struct failure *failure, struct cause *cause);
 bool retest_has_stored_symptom(const struct retest *r, const struct run_result *res);
-void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts);
+void retest_add_failure(struct retest *r, const struct trial *t, bool counts);
 /* After the last run, joins the failures that the same runs show, if failure_can_accompany() allows it. */
 void retest_join_same_runs(struct retest *r);
 /*
@@ -119,10 +123,12 @@ void retest_join_same_runs(struct retest *r);
  */
 void retest_count_listed(struct retest *r, size_t group);
 /*
- * Repeats the first run of each of the most important groups, to store its run directory. `from` is the user's current
- * directory.
+ * Repeats the run that represents the failure with index `group`, to store its run directory. In a side job, another
+ * run may come to represent the failure meanwhile, and no directory is then kept.
  */
-void retest_keep_failures(struct retest *r, const char *from);
+void retest_keep_failure(struct retest *r, size_t group);
+/* After the last run, stores the run directories that the most important failures still lack. */
+void retest_keep_failures(struct retest *r);
 /*
  * Returns the failure's position in reports, from 0. The stored symptom comes first, and those that do not fail the
  * retest come last.
@@ -143,13 +149,16 @@ int retest_update_services(struct retest *r);
 
 /* ---- pinned_cause.c ---- */
 
-/* Returns whether the retest must stop starting runs, to leave the last third of -for to retest_compare_causes(). */
-bool retest_needs_time_for_causes(const struct retest *r);
 /*
- * Unless the retest has already failed, shrinks the failures with other symptoms than the stored one. The first that
- * has the stored race, missing sync or failed syscalls then fails the retest.
+ * Implements source.side_job() for the retest `ctx`. Unless the retest has failed, it returns a job that shrinks a
+ * failure with another symptom than the stored one, and compares their causes.
  */
-void retest_compare_causes(struct retest *r);
+struct side_job *retest_choose_comparison(void *ctx, bool is_last);
+/*
+ * After the last run, lets a failure with the stored race, missing sync or failed syscalls fail the retest, unless
+ * another failure does. Sets r->lacks_cause.
+ */
+void retest_count_same_cause(struct retest *r);
 /*
  * Returns whether the stored -no-switch has cancelled a switch that the stored failure needs. The hunt added it for
  * another race, and an edit has since moved the stored race to those lines.

@@ -13,23 +13,36 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { KEPT_MAX = 5 }; /* run directories of one retest */
-
 void retest_treat_match_as_failure(struct run_result *res)
 {
 	if (res->matched_output && res->cls == CLASS_PASS)
 		res->cls = CLASS_OUTPUT;
 }
 
+/* Returns a copy of the candidate that owns its plan, its switches and its thread profile. */
+static struct candidate copy_run(struct candidate run, const struct plan *plan)
+{
+	run.plan = xnew(struct plan);
+	plan_copy(run.plan, plan);
+	json_incref(run.cfg.switches);
+	json_incref(run.cfg.thread_profile);
+	return run;
+}
+
+static void clear_run(struct candidate *run)
+{
+	if (run->plan)
+		plan_clear(run->plan);
+	free(run->plan);
+	json_decref(run->cfg.switches);
+	json_decref(run->cfg.thread_profile);
+}
+
 static void clear_failure(struct retest_failure *f)
 {
-	if (f->run.plan)
-		plan_clear(f->run.plan);
-	free(f->run.plan);
-	json_decref(f->run.cfg.switches);
-	json_decref(f->run.cfg.thread_profile);
+	clear_run(&f->run);
 	run_result_clear(&f->res);
-	buf_clear(&f->cause);
+	find_lines_clear(&f->cause);
 	buf_clear(&f->runs);
 	strvec_clear(&f->also);
 	free(f->dir);
@@ -77,6 +90,7 @@ bool retest_has_stored_symptom(const struct retest *r, const struct run_result *
 
 /*
  * Makes the trial the run that the report shows for the symptom `group`, if precedes() ranks it before the present one.
+ * Once the comparison of the present run's cause has begun, only a run that counts replaces it.
  */
 static void offer_as_representative(struct retest *r, size_t group, struct retest_failure f, const struct trial *t)
 {
@@ -86,19 +100,20 @@ static void offer_as_representative(struct retest *r, size_t group, struct retes
 	failure_clear(&own);
 	if (!precedes(&f, &r->failures[group]))
 		return;
-	f.run = candidate_of(&t->cfg, xnew(struct plan));
-	plan_copy(f.run.plan, &t->cfg.faults->plan);
-	json_incref(f.run.cfg.switches);
-	json_incref(f.run.cfg.thread_profile);
+	if (r->failures[group].is_compared && !f.counts) {
+		r->failures[group].is_accepted = f.is_accepted;
+		return;
+	}
+	f.run = copy_run(candidate_of(&t->cfg, NULL), &t->cfg.faults->plan);
 	result_copy(&f.res, &t->res);
 	buf_add(&f.runs, r->failures[group].runs.data, r->failures[group].runs.len);
 	clear_failure(&r->failures[group]);
 	r->failures[group] = f;
 }
 
-void retest_add_failure(struct retest *r, const struct trial *t, enum retest_sort sort, bool counts)
+void retest_add_failure(struct retest *r, const struct trial *t, bool counts)
 {
-	const struct retest_failure f = {.counts = counts, .is_accepted = t->known, .number = t->run - 1, .sort = sort};
+	const struct retest_failure f = {.counts = counts, .is_accepted = t->known, .number = t->run - 1};
 	const size_t known = r->groups.n;
 
 	groups_add(&r->groups, t->cfg.seed, &t->res);
@@ -145,8 +160,6 @@ void retest_join_same_runs(struct retest *r)
 
 void retest_count_listed(struct retest *r, size_t group)
 {
-	json_t *kept = json_array_get(r->objects, r->failures[group].number);
-
 	ENSURE(!retest_first_failure(r));
 	r->failures[group].counts = r->failures[group].res.is_retested = true;
 	for (size_t i = 0; i < r->nlisted; i++)
@@ -158,8 +171,6 @@ void retest_count_listed(struct retest *r, size_t group)
 		}
 	unnoticed_remove_accepted(&r->en.reporter.excused, &r->groups.v[group].failure);
 	tally_worsen(&r->en.tally, STATUS_FAIL);
-	json_object_set(kept, "run_folder", json_object_get(kept, "listed_folder"));
-	json_object_del(kept, "listed_folder");
 }
 
 size_t retest_rank(const struct retest *r, const struct retest_failure *f)
@@ -190,20 +201,22 @@ void retest_clear_failures(struct retest *r)
 
 /* ---- run directories ---- */
 
+/* The repetition of a failure's run. It has its own copy of the run, because later results may replace the failure's.
+ */
 struct keeping {
 	struct retest *r;
 	size_t group;
-	const char *from;
+	uint64_t number;
+	struct candidate run;
 };
 
 static enum source_answer next_kept(void *ctx, uint64_t n, struct trial *t)
 {
 	const struct keeping *k = ctx;
-	const struct retest_failure *f = &k->r->failures[k->group];
 
 	t->scenario = k->r->subject.o.scenario;
-	candidate_configure(&f->run, &t->cfg, &t->faults, &t->scenario);
-	if (f->sort != SORT_CLOSE)
+	candidate_configure(&k->run, &t->cfg, &t->faults, &t->scenario);
+	if (k->r->sorts.data[k->number] != SORT_CLOSE)
 		config_renew_behaviours(&t->cfg);
 	return SOURCE_TRIAL;
 }
@@ -212,50 +225,60 @@ static void name_kept(void *ctx, struct trial *t)
 {
 	const struct keeping *k = ctx;
 	struct retest *r = k->r;
-	char *name = xstrdup(r->name);
+	char *name;
 
+	if (r->failures[k->group].number != k->number)
+		return;
+	name = xstrdup(r->name);
 	retest_treat_match_as_failure(&t->res);
 	if (failure_shown_by(&r->groups.v[k->group].failure, &t->res))
-		t->dir = xasprintf(RUNDIR_PARENT "/%s.retest-%" PRIu64, basename(name), r->failures[k->group].number);
+		t->dir = xasprintf(RUNDIR_PARENT "/%s.retest-%" PRIu64, basename(name), k->number);
 	else
 		reporter_message(&r->en.reporter,
 				 "the run did not fail in the same way again; use -check to find the difference");
 	free(name);
 }
 
-/*
- * Records the path of a kept run directory in its failure and in its JSON object. A failure that is only listed gets
- * "listed_folder", because readers take "run_folder" for a failure of the command.
- */
+/* Records the path of a kept run directory in its failure. */
 static void note_kept(void *ctx, struct trial *t)
 {
 	const struct keeping *k = ctx;
-	struct retest_failure *f = &k->r->failures[k->group];
+	const char *from = k->r->from;
 	char *cwd = getcwd(NULL, 0);
 
-	if (t->dir) {
-		f->dir =
-			cwd && k->from && strcmp(cwd, k->from) != 0 ? xasprintf("%s/%s", cwd, t->dir) : xstrdup(t->dir);
-		json_object_set_new(json_array_get(k->r->objects, f->number),
-				    f->counts ? "run_folder" : "listed_folder", json_bytes(f->dir, strlen(f->dir)));
-	}
+	if (t->dir)
+		k->r->failures[k->group].dir =
+			cwd && from && strcmp(cwd, from) != 0 ? xasprintf("%s/%s", cwd, t->dir) : xstrdup(t->dir);
 	free(cwd);
 }
 
-void retest_keep_failures(struct retest *r, const char *from)
+void retest_keep_failure(struct retest *r, size_t group)
 {
-	for (size_t i = 0; i < r->groups.n && !r->en.tally.signal; i++) {
+	const struct retest_failure *f = &r->failures[group];
+	struct keeping k = {r, group, f->number, copy_run(f->run, f->run.plan)};
+
+	engine_run(&r->en, &(struct source){.ctx = &k,
+					    .count = 1,
+					    .next = next_kept,
+					    .result = name_kept,
+					    .release = note_kept,
+					    .aside = true,
+					    .stores = true});
+	clear_run(&k.run);
+}
+
+void retest_keep_failures(struct retest *r)
+{
+	for (size_t i = 0; i < r->groups.n; i++) {
 		const struct retest_failure *f = &r->failures[i];
 
-		if (f->res.cls == CLASS_HARNESS || retest_rank(r, f) >= KEPT_MAX ||
-		    (!f->counts && verdict_by_host(&f->res)))
-			continue;
-		engine_run(&r->en, &(struct source){.ctx = &(struct keeping){r, i, from},
-						    .count = 1,
-						    .next = next_kept,
-						    .result = name_kept,
-						    .release = note_kept,
-						    .aside = true,
-						    .stores = true});
+		if (!f->is_compared && f->res.cls != CLASS_HARNESS && retest_rank(r, f) < RETEST_KEPT_MAX &&
+		    (f->counts || !verdict_by_host(&f->res)))
+			retest_keep_failure(r, i);
+		/* Readers of -json take "run_folder" for a failure of the command. */
+		if (f->dir)
+			json_object_set_new(json_array_get(r->objects, f->number),
+					    f->counts ? "run_folder" : "listed_folder",
+					    json_bytes(f->dir, strlen(f->dir)));
 	}
 }

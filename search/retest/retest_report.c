@@ -1,11 +1,11 @@
-/* The human-readable report of one retest. */
+/* Fills a document with the report of one retest, and prints its text. */
 #include "search/retest/retest.h"
 
 #include "arch/arch.h"
 #include "base/mem.h"
-#include "base/mem.h"
-#include "base/printable.h"
 #include "report/page/page_find.h"
+#include "report/render/render.h"
+#include "report/summary/closing.h"
 #include "run/result.h"
 #include "store/pack/folder.h"
 #include "store/pin/recorded_failure.h"
@@ -33,11 +33,12 @@ static void add_counts(const struct retest *r, struct console_text *out)
 	buf_clear(&text);
 }
 
-/* Prints the faults, the output and the next steps of a failed run, indented one level deeper than in a hunt. */
-static void print_body(const struct failure_group *group, const struct retest_failure *f, FILE *out)
+/* Adds the faults, the output and the next steps of a failed run, indented one level deeper than in a hunt. */
+static void add_body(const struct failure_group *group, const struct retest_failure *f, struct console_text *out)
 {
+	enum { DEEPER = 2 };
+	const size_t first = out->n;
 	struct find_lines lines = {0};
-	struct buf text = {0};
 	struct plan plan;
 
 	plan_from_result(&plan, &f->res.plan);
@@ -45,95 +46,81 @@ static void print_body(const struct failure_group *group, const struct retest_fa
 	plan_clear(&plan);
 	find_record_lines(&(struct find_record){.failure = group->failure, .dir = f->dir}, false, &lines);
 	page_find_write(f->dir, &lines);
-	find_lines_text(&lines, &text);
+	find_lines_show(&lines, out);
 	find_lines_clear(&lines);
-	for (size_t at = 0, n; at < text.len; at += n + 1) {
-		n = strcspn(text.data + at, "\n");
-		fprintf(out, "  %.*s\n", (int)n, text.data + at);
+	for (struct console_line *line = out->v + first; line < out->v + out->n; line++) {
+		line->form.indent += DEEPER;
+		line->form.column += line->form.column ? DEEPER : 0;
 	}
-	buf_clear(&text);
 }
 
-static void print_failure(const struct retest *r, const struct retest_failure *f, FILE *out)
+static void add_failure(const struct retest *r, const struct retest_failure *f, struct console_text *out)
 {
 	const struct run_result *res = &f->res;
 	const struct failure_group *group = &r->groups.v[f - r->failures];
 	const uint64_t count = group->count;
-	struct buf symptoms = {0};
+	/* The last line may be a test runner's summary, or the end of a stack. */
+	const char *last_line = failure_says_more(&group->failure) ? "" : res->last_line;
 	const char *how = f->same              ? " in the same way"
-			  : f->cause.len       ? " with the same cause"
+			  : f->cause.n         ? " with the same cause"
 			  : r->subject.failure ? " in another way"
 					       : "";
+	struct buf symptoms = {0};
 
-	fprintf(out, "  %" PRIu64 " fail%s%s%s: %s: ", count, count == 1 ? "s" : "", how,
-		!f->counts   ? f->is_accepted ? " (accepted)" : " (unclear)"
-		: f->number  ? ""
-		: count == 1 ? " (the stored plan)"
-			     : " (the stored plan too)",
-		verdict_class_name(res->cls));
-	printable_put(out, res->message);
-	/* The last line may be a test runner's summary, or the end of a stack. */
-	if (*res->last_line && !failure_says_more(&group->failure)) {
-		fputs(": ", out);
-		printable_put(out, res->last_line);
-	}
-	fputc('\n', out);
+	console_add(out, FORM(.indent = 2), "%" PRIu64 " fail%s%s%s: %s: %s%s%s", count, count == 1 ? "s" : "", how,
+		    !f->counts   ? f->is_accepted ? " (accepted)" : " (unclear)"
+		    : f->number  ? ""
+		    : count == 1 ? " (the stored plan)"
+				 : " (the stored plan too)",
+		    verdict_class_name(res->cls), res->message, *last_line ? ": " : "", last_line);
 	groups_text_symptoms(res, group, "    ", &symptoms);
-	fputs(symptoms.data ?: "", out);
-	buf_clear(&symptoms);
-	for (size_t i = 0; i < f->also.n; i++) {
-		fputs("    the same runs also fail with: ", out);
-		printable_put(out, f->also.v[i]);
-		fputc('\n', out);
-	}
-	if (f->cause.len)
-		fputs(f->cause.data, out);
+	console_take(out, &symptoms);
+	for (size_t i = 0; i < f->also.n; i++)
+		console_add(out, FORM(.indent = 4), "the same runs also fail with: %s", f->also.v[i]);
+	find_lines_show(&f->cause, out);
 	if (!f->is_accepted || f->counts)
-		print_body(group, f, out);
-	if (f->dir) {
-		fputs(f->counts ? "    run folder: " : "    kept as ", out);
-		printable_put(out, f->dir);
-		fputc('\n', out);
-	}
+		add_body(group, f, out);
+	if (f->dir)
+		console_add(out, FORM(.indent = 4), "%s %s", f->counts ? "run folder:" : "kept as", f->dir);
 }
 
-static void print_failures(const struct retest *r, FILE *out)
+static void add_failures(const struct retest *r, struct console_text *out)
 {
 	const struct retest_failure *first = retest_first_failure(r);
 
-	if (first && (first->same || first->cause.len) && r->stored.cls == CLASS_PASS)
-		fputs("  the stored plan passes now, but the failure has only moved\n", out);
+	if (first && (first->same || first->cause.n) && r->stored.cls == CLASS_PASS)
+		console_say(out, "  the stored plan passes now, but the failure has only moved");
 	for (size_t rank = 0; rank < r->groups.n; rank++)
 		for (size_t i = 0; i < r->groups.n; i++)
 			if (retest_rank(r, &r->failures[i]) == rank)
-				print_failure(r, &r->failures[i], out);
+				add_failure(r, &r->failures[i], out);
 }
 
-static void print_tried(const struct retest *r, FILE *out)
+static void add_tried(const struct retest *r, struct console_text *out)
 {
 	const uint64_t hunted = r->runs[SORT_HUNTED].done, neighbours = r->en.tally.done - hunted - 1;
-	struct buf needs = {0};
+	struct buf line = {0}, needs = {0};
 
-	fprintf(out, "  tried the stored run, %" PRIu64 " variation%s of it and %" PRIu64 " run%s of a new hunt",
-		neighbours, neighbours == 1 ? "" : "s", hunted, hunted == 1 ? "" : "s");
+	buf_addf(&line, "  tried the stored run, %" PRIu64 " variation%s of it and %" PRIu64 " run%s of a new hunt",
+		 neighbours, neighbours == 1 ? "" : "s", hunted, hunted == 1 ? "" : "s");
 	if (r->en.tally.known)
-		fprintf(out, ", of which %" PRIu64 " had accepted failures", r->en.tally.known);
+		buf_addf(&line, ", of which %" PRIu64 " had accepted failures", r->en.tally.known);
 	dimensions_describe(r->around.needs, &r->around.stored, &needs);
-	fprintf(out, "%s%s\n", needs.len ? "; the original failure needed: " : "", needs.len ? needs.data : "");
+	if (needs.len)
+		buf_addf(&line, "; the original failure needed: %s", needs.data);
+	console_take(out, &line);
 	buf_clear(&needs);
 	for (size_t i = 0; i < r->subject.plan.n; i++)
 		if (r->hits[i] && fault_spec_is_fault(&r->subject.plan.v[i].spec))
-			fprintf(out, "  the stored %s fault `%s` fired in %" PRIu64 " of %" PRIu64 " run%s\n",
-				r->subject.plan.v[i].spec.kind->name, r->subject.plan.v[i].spec.id, r->hits[i],
-				r->runs[SORT_CLOSE].done, r->runs[SORT_CLOSE].done == 1 ? "" : "s");
-	fputs(r->tested.n ? "  the hunt tested:\n" : "", out);
-	for (size_t i = 0; i < r->tested.n; i++) {
-		fputs("    ", out);
-		printable_put(out, r->tested.v[i]);
-		fputc('\n', out);
-	}
+			console_say(out, "  the stored %s fault `%s` fired in %" PRIu64 " of %" PRIu64 " run%s",
+				    r->subject.plan.v[i].spec.kind->name, r->subject.plan.v[i].spec.id, r->hits[i],
+				    r->runs[SORT_CLOSE].done, r->runs[SORT_CLOSE].done == 1 ? "" : "s");
+	if (r->tested.n)
+		console_say(out, "  the hunt tested:");
+	for (size_t i = 0; i < r->tested.n; i++)
+		console_add(out, FORM(.indent = 4), "%s", r->tested.v[i]);
 	if (!ARCH_X86_CODE)
-		fputs("  not tested: " UNTESTED_SWITCHES "\n", out);
+		console_say(out, "  not tested: " UNTESTED_SWITCHES);
 }
 
 /*
@@ -180,35 +167,37 @@ static void add_warnings(const struct retest *r, struct console_text *out)
 	}
 }
 
-static void print_doubt(const struct retest *r, FILE *out)
+static void add_doubt(const struct retest *r, struct console_text *out)
 {
-	fprintf(out, "  %s\n", r->doubt.data);
+	console_say(out, "  %s", r->doubt.data);
 	if (!strcmp(r->stored.group, WORKLOAD_TOO_FEW_GROUP))
-		fputs("  hint: in the test, give `simrun workload` a longer -for or a lower -min-ops, and retest\n",
-		      out);
+		console_say(
+			out,
+			"  hint: in the test, give `simrun workload` a longer -for or a lower -min-ops, and retest");
 }
 
-void retest_print(const struct retest *r, FILE *raw)
+void retest_print(const struct retest *r, FILE *out)
 {
 	const struct retest_failure *first = retest_first_failure(r);
-	FILE *out = printable_stream(raw);
-	struct console_text text = {0};
+	struct document d = {0};
+	struct console_text *lists = &d.part[PART_LISTS], text = {0};
 	struct buf command = {0};
 
-	add_counts(r, &text);
-	console_flush(&text, raw);
+	add_counts(r, lists);
 	if (!first && r->doubt.len)
-		print_doubt(r, out);
+		add_doubt(r, lists);
 	if (r->status == STATUS_PASS)
-		print_tried(r, out);
-	print_failures(r, out);
-	pinned_test_print(&r->test, out);
-	fclose(out);
-	add_warnings(r, &text);
+		add_tried(r, lists);
+	add_failures(r, lists);
+	pinned_test_describe(&r->test, &d.part[PART_NOTES]);
+	add_warnings(r, &d.part[PART_NOTES]);
 	if (first && first->dir) {
 		folder_replay_command(&command, first->dir);
-		console_add(&text, FORM_REPRODUCE, "%s", command.data);
+		console_add(&d.part[PART_NEXT], FORM_REPRODUCE, "%s", command.data);
 		buf_clear(&command);
 	}
-	console_flush(&text, raw);
+	closing_mask(&d);
+	render_text(&d, false, &text);
+	console_flush(&text, out);
+	document_clear(&d);
 }
