@@ -91,6 +91,12 @@ struct message_class {
 	unsigned reveals;     /* the move has led to messages of further classes */
 };
 
+/* Returns whether the move has been tried at this class, alone or in a group. */
+static inline bool class_has_tried(const struct message_class *cls, enum move move)
+{
+	return cls->tries[move] || (cls->grouped >> move & 1);
+}
+
 struct message_classes {
 	struct message_class *v;
 	struct route *routes;

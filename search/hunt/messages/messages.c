@@ -176,11 +176,6 @@ static const struct sent_message *free_message_in_group(const struct mover *mv, 
 	return NULL;
 }
 
-static bool was_tried(const struct message_class *cls, enum move move)
-{
-	return cls->tries[move] || (cls->grouped >> move & 1);
-}
-
 /*
  * Returns how many different faults have been tried at this class of messages. Faults that also hit every retry, or
  * that outlast the end of the faults, do not count.
@@ -190,7 +185,7 @@ static unsigned count_tried_moves(const struct message_class *cls)
 	unsigned depth = 0;
 
 	for (enum move move = 0; move < MOVES; move++)
-		depth += !move_lasts(move) && was_tried(cls, move);
+		depth += !move_lasts(move) && class_has_tried(cls, move);
 	return depth;
 }
 
@@ -221,7 +216,7 @@ static bool awaits_first_move(const struct mover *mv, const struct message_class
 {
 	const enum move first = cls->takes_effect || cls->last_write ? first_move(mv, cls) : MOVES;
 
-	return first == MOVES ? !count_tried_moves(cls) : !was_tried(cls, first);
+	return first == MOVES ? !count_tried_moves(cls) : !class_has_tried(cls, first);
 }
 
 /*
@@ -272,17 +267,6 @@ static bool goes_before(const struct mover *mv, const struct message_class *a, c
 						: count_tried_moves(a) < count_tried_moves(b);
 }
 
-/* Returns whether a write of a service still lacks one of the faults that lose, cut or refuse a message, or crash a
- * node. */
-static bool has_untried_write(const struct mover *mv)
-{
-	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
-		for (enum move move = MOVE_LOSE_REPLY; cls->takes_effect && move <= MOVE_CRASH_SENDER; move++)
-			if (!was_tried(cls, move) && !is_on_side_link(mv, cls) && move_is_possible(mv, cls, move))
-				return true;
-	return false;
-}
-
 /*
  * Chooses into *best the next fault and class of messages to try. Returns false if none fits into the run beside the
  * faults *g that it already has, which may be none. Once each class has had its mildest fault, each fault gets an equal
@@ -291,7 +275,7 @@ static bool has_untried_write(const struct mover *mv)
  */
 static bool pick(const struct mover *mv, const struct attempts *g, struct attempt *best)
 {
-	const bool prefers_writes = mv->has_tour && !g->is_first_pass && has_untried_write(mv);
+	const bool prefers_writes = !g->is_first_pass && tour_has_untried_write(mv);
 	double least = -1;
 
 	if (g->is_first_pass)

@@ -91,6 +91,17 @@ bool tour_next_cell(const struct mover *mv, size_t *index, enum move *move)
 	return false;
 }
 
+bool tour_has_untried_write(const struct mover *mv)
+{
+	for (const struct message_class *cls = mv->classes.v; mv->has_tour && cls < mv->classes.v + mv->classes.n;
+	     cls++)
+		for (enum move move = MOVE_LOSE_REPLY; cls->takes_effect && move <= MOVE_CRASH_SENDER; move++)
+			if (!class_has_tried(cls, move) && !is_side_link(&mv->h->profile, &cls->takes_effect->place) &&
+			    move_is_possible(mv, cls, move))
+				return true;
+	return false;
+}
+
 /* Returns the length of a node's first long outage, which is the longest downtime that the options allow. */
 static int64_t longest_downtime_ns(const struct hunt_context *h)
 {

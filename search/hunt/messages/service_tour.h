@@ -13,6 +13,8 @@ void tour_find_writes(struct mover *mv);
 const struct sent_message *tour_message(const struct message_class *cls, enum move move);
 /* Stores the next untried cell in *cls, an index of mv->classes, and *move. Returns false if there is none. */
 bool tour_next_cell(const struct mover *mv, size_t *cls, enum move *move);
+/* Returns whether a write of the tour still lacks a fault that loses, cuts or refuses it, or that crashes a node. */
+bool tour_has_untried_write(const struct mover *mv);
 /* Returns whether the options allow a move that only the tour's writes get, from MOVE_LONG_OUTAGE on. */
 bool tour_allows(const struct mover *mv, const struct message_class *cls, enum move move);
 /* Returns the fault of such a move at the request `m`. */
