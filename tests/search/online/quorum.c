@@ -172,7 +172,7 @@ int main(int argc, char **argv)
 	signal(SIGPIPE, SIG_IGN);
 	file = open(argv[1], O_RDWR | O_CREAT, 0644);
 	if (file < 0 || fsync(file) || fsync(open(".", O_RDONLY)) || read(file, cells, sizeof cells) < 0)
-		return 1;
+		err(1, "recovery");
 	for (int i = 0; i < SOCKETS; i++)
 		sockets[i] = (struct pollfd){.fd = -1, .events = POLLIN};
 	sockets[0].fd = peers = bound_socket(SOCK_DGRAM, PEER_PORT + me);
