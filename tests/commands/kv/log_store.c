@@ -78,6 +78,7 @@ static void recover(void)
 	struct header h;
 
 	log_fd = open("log", O_RDWR | O_CREAT, 0644);
+	exit_unless(log_fd >= 0);
 	while (read_whole(&h, sizeof h, log_end) && h.key < KEYS && h.length <= VALUE_MAX &&
 	       read_whole(buffer, h.length, log_end + (off_t)sizeof h) && h.checksum == checksum(&h, buffer))
 		index_record(&h);

@@ -202,7 +202,7 @@ static json_t *answer_to(const char *line, size_t len, int log)
 static int recover(const char *port)
 {
 	const int log = open(port, O_RDWR | O_CREAT | O_APPEND, 0600), directory = open(".", O_RDONLY);
-	FILE *lines = fdopen(dup(log), "r");
+	FILE *lines = log < 0 ? NULL : fdopen(dup(log), "r");
 	char line[REQUEST_MAX];
 	off_t good = 0;
 	struct stat status;
