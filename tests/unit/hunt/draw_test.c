@@ -448,7 +448,7 @@ static void a_long_outage_outlasts_the_timeouts_within_its_bounds(void **state)
 	c = census_of((struct system){.only = only, .has_own_load = true}, 100);
 	assert_in_range(c.longest_outage_ns, 31 * NS_PER_S, 40 * NS_PER_S);
 	c = census_of((struct system){.only = only, .has_own_load = true, .faults = "crash,stop,power"}, 100);
-	assert_int_equal(c.longest_outage_ns, 0); /* its quiet period would not end one */
+	assert_in_range(c.longest_outage_ns, 31 * NS_PER_S, 40 * NS_PER_S); /* a quiet period can end a crash */
 	c = census_of((struct system){.only = only, .within_ns = 50 * NS_PER_S}, 100);
 	assert_int_equal(c.longest_outage_ns, 25 * NS_PER_S);
 	assert_int_equal(census_of((struct system){.only = only, .faults = "pause:for=1s..2s"}, 100).longest_outage_ns,
