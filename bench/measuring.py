@@ -394,7 +394,7 @@ class Progress:
         for run in self.stored if self.explained else []:
             for directory, times in shrunk_directories(self.bug.directory, run):
                 folder = f".simrun/{directory.name}"
-                if self.versions.get(folder) != times:  # a postponed shrink replaces it twice
+                if self.versions.get(folder) != times:  # up to 0.9.0, a shrink can replace it twice
                     self.versions[folder], self.cost.shrunk_at[folder] = times, self.cost.seconds
                 if self.bug.cause.is_shown_by(read_run(directory)):
                     self.cost.find, self.cost.found, self.cost.runs = folder, True, run["run"]

@@ -47,7 +47,9 @@ static const struct option own_options[] = {
 	{"known", "DIR", 0, "accept the finds whose pin files are here: avoid them,\nand do not fail for them",
 	 NAME_IN(struct hunt_options, known, "a directory name")},
 	{"shrink", "N", 0,
-	 "the most runs to spend on shrinking each find; default 40,\nor 120 for a long chain of faults; 0 keeps finds as they are",
+	 "the most runs for making each find smaller; default 40, or 120\n"
+	 "for a long chain of faults; naming and proving its cause take\n"
+	 "further runs; 0 keeps finds as they are",
 	 NUMBER_IN(struct hunt_options, shrink_runs, 0, UINT64_MAX),
 	 .given = offsetof(struct hunt_options, shrink_given)},
 	{"max-stall", "D", 0,

@@ -163,7 +163,7 @@ def first_of_each_symptom(work: Path, folders: list[str]) -> list[str]:
 
 
 def cut_short(cost: Cost) -> set[str]:
-    """A shrink that is postponed or interrupted also replaces the run's directory."""
+    """A shrink that is cut short also replaces the run's directory."""
     return {
         find["run_folder"] for find in cost.reported if "the cause may be incomplete" in find.get("explanation", "")
     }
