@@ -34,13 +34,13 @@ static uint64_t advance_us(struct balance b)
 bool budget_affords(struct balance b, struct claim c)
 {
 	/* Runs of the search that came between all of its own would evict its snapshots. */
-	enum : uint64_t { FURTHER_RUNS = 8 };
-	/* A costly failure would otherwise spend the advance without a result, and the search may meet it in a cheaper run. */
-	const uint64_t first_runs = c.runs_left * 2 / 3;
-	const uint64_t runs = c.has_turn ? 1 : c.has_begun ? FURTHER_RUNS : first_runs;
+	const uint64_t runs = c.has_turn ? 1 : 8;
+	/* A costly failure would spend the advance without a result, and the search may meet it in a cheaper run. */
+	const uint64_t advanced_runs = c.has_begun ? runs : c.runs_left * 2 / 3;
 
-	return c.urgency == URGENCY_DECIDES ||
-	       b.explaining_us + runs * c.run_us <= b.search_us + (c.urgency == URGENCY_NEW ? advance_us(b) : 0);
+	if (c.urgency == URGENCY_DECIDES || b.explaining_us + runs * c.run_us <= b.search_us)
+		return true;
+	return c.urgency == URGENCY_NEW && b.explaining_us + advanced_runs * c.run_us <= b.search_us + advance_us(b);
 }
 
 bool budget_has_surplus(struct balance b)

@@ -156,18 +156,20 @@ static void examine(void *ctx)
 
 struct side_job *queue_choose(struct triage *tr, bool is_last)
 {
+	const bool is_free = is_last || ignores_account(tr);
 	struct exam *first = nullptr;
 
 	for (size_t i = 0; tr->finds_changed && i < tr->nexams; i++)
 		tr->exams[i]->urgency = urgency_of(tr->exams[i]);
 	tr->finds_changed = false;
-	for (size_t i = 0; i < tr->nexams; i++)
-		if (!waits_for_earlier(tr, i) &&
-		    (!first || budget_goes_before(claim_of(tr->exams[i]), claim_of(first))))
+	for (size_t i = 0; i < tr->nexams; i++) {
+		const struct claim claim = claim_of(tr->exams[i]);
+
+		if ((is_free || budget_affords(triage_balance(tr), claim)) &&
+		    (!first || budget_goes_before(claim, claim_of(first))) && !waits_for_earlier(tr, i))
 			first = tr->exams[i];
-	ENSURE(first || !tr->nexams);
-	if (first && !is_last && !ignores_account(tr) && !budget_affords(triage_balance(tr), claim_of(first)))
-		first = nullptr;
+	}
+	ENSURE(first || !is_free || !tr->nexams);
 	tr->current = first;
 	if (first && !first->job)
 		first->job = side_job_new(examine, first);
