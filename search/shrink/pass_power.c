@@ -510,7 +510,8 @@ const json_t *power_culprit(const struct shrinker *s, size_t *next)
 	return NULL;
 }
 
-unsigned count_restarts(const struct shrinker *s)
+/* Returns how many times the faults of the best run took a node down. */
+static unsigned count_restarts(const struct shrinker *s)
 {
 	unsigned n = 0;
 

@@ -231,19 +231,19 @@ static const struct shrink_pass passes[] = {
 	{pass_one_message, STAGE_REDUCE, 0, true},
 	{pass_one_power_loss, STAGE_REDUCE, 0, false},
 	{pass_fixed_rounds, STAGE_NAME, 4, false},
-	{pass_delays, STAGE_REDUCE, 0, true},
-	{pass_merge, STAGE_REDUCE, 0, true},
-	{pass_plainer_faults, STAGE_REDUCE, 0, true},
+	{pass_delays, STAGE_SIMPLIFY, 0, true},
+	{pass_merge, STAGE_SIMPLIFY, 0, true},
+	{pass_plainer_faults, STAGE_SIMPLIFY, 0, true},
 	{pass_failed_calls, STAGE_REDUCE, 0, false},
 	{pass_age, STAGE_NAME, 1, false},
 	{pass_keys_and_clients, STAGE_POLISH, 0, false},
 	{pass_operations, STAGE_POLISH, 0, false},
 	{pass_remove_faults, STAGE_REDUCE, 0, false},
-	{pass_fewer_settings, STAGE_REDUCE, 0, true},
+	{pass_fewer_settings, STAGE_SIMPLIFY, 0, true},
 	{pass_schedule, STAGE_REDUCE, 0, false},
 	{pass_stall, STAGE_NAME, 10, false},
-	{pass_earlier, STAGE_REDUCE, 0, true},
-	{pass_shorter, STAGE_REDUCE, 0, true},
+	{pass_earlier, STAGE_SIMPLIFY, 0, true},
+	{pass_shorter, STAGE_SIMPLIFY, 0, true},
 	{pass_generated_operations, STAGE_POLISH, 0, false},
 	{pass_remove_faults, STAGE_REDUCE, 0, false},
 	{pass_values, STAGE_REDUCE, 0, false},
@@ -280,7 +280,7 @@ static void run_pass(struct shrinker *s, struct shrink_pass pass)
 	    !(pass.edits_faults && shrinker_stall(s).fault))
 		pass.run(s);
 	note_limit(s);
-	if (pass.stage == STAGE_REDUCE || pass.stage == STAGE_POLISH)
+	if (pass.stage < STAGE_NAME)
 		s->reducing += s->charged - charged;
 }
 

@@ -95,8 +95,10 @@ bool shrinker_out_of_time(const struct shrinker *s)
 
 void shrinker_allow(struct shrinker *s, enum shrink_stage stage, unsigned late_runs)
 {
-	const uint64_t taken = 2 + (stage == STAGE_REDUCE || stage == STAGE_POLISH ? s->reducing : 0);
+	const uint64_t taken = 2 + (stage < STAGE_NAME ? s->reducing : 0);
 
+	s->stage = stage;
+	s->misses = 0;
 	s->pass_limit = s->charged + MIN(s->max_runs - MIN(taken, s->max_runs), UINT64_MAX - s->charged);
 	s->late_limit = s->charged + late_runs;
 }
@@ -445,11 +447,19 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	return true;
 }
 
+/* Returns whether the present pass of a search has tried so many candidates in vain that it is to skip the rest. */
+static bool gives_up(const struct shrinker *s)
+{
+	enum { MISSES_MAX = 6 };
+
+	return s->stage == STAGE_SIMPLIFY && s->misses >= MISSES_MAX && s->guide && !s->guide->may_polish(s->guide->ctx);
+}
+
 int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 {
 	int found = -1;
 
-	for (size_t i = 0; found < 0 && i < n && !shrinker_spent(s); i++) {
+	for (size_t i = 0; found < 0 && i < n && !shrinker_spent(s) && !gives_up(s); i++) {
 		struct attempt a;
 
 		if (shortens_test_of_promise(s, &c[i]) || !prepare(s, &c[i], &a) || map_get(&s->seen, a.digest) ||
@@ -458,6 +468,7 @@ int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)
 		run(s, &a);
 		if (judge(s, &a))
 			found = (int)i;
+		s->misses = found < 0 ? s->misses + 1 : 0;
 		attempt_clear(&a);
 	}
 	for (size_t i = 0; i < n; i++)

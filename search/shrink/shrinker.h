@@ -24,11 +24,12 @@
 enum { FEW_FAULTS = 3 }; /* a reader can follow this many faults, so merging them only polishes */
 
 /*
- * The stages of a shrink. The passes that reduce or polish share max_runs. Each of the others has as many runs for
+ * The stages of a shrink. The passes that reduce, simplify or polish share max_runs. Each of the others has as many runs for
  * itself, so a long plan cannot use up the runs that name its cause.
  */
 enum shrink_stage {
-	STAGE_REDUCE, /* removes and simplifies faults */
+	STAGE_REDUCE, /* removes faults */
+	STAGE_SIMPLIFY, /* makes them plainer; a search that cannot afford to polish gives up after a few misses */
 	STAGE_POLISH, /* lowers counts; it is skipped unless shrinker_may_polish() */
 	STAGE_NAME,   /* finds what the failure needs, and tries a remedy once */
 	STAGE_PROVE,  /* tries a remedy on other runs, and finds out where else the failure occurs */
@@ -147,7 +148,9 @@ struct shrinker {
 	uint64_t charged;    /* the results that passes have asked for, cached ones included; max_runs limits this */
 	uint64_t cut;        /* the number of candidates that were abandoned at cut_ns */
 	uint64_t timeouts;   /* the candidates that reached the wall-clock limit */
-	uint64_t reducing;   /* the part of `charged` that passes of STAGE_REDUCE and STAGE_POLISH have asked for */
+	uint64_t reducing;   /* the part of `charged` that the passes which share max_runs have asked for */
+	enum shrink_stage stage; /* of the present pass */
+	unsigned misses; /* its candidates since the last one that was accepted */
 	uint64_t pass_limit; /* the present pass may make runs until `charged` reaches this */
 	uint64_t late_limit; /* it may do so even after the time limit, until `charged` reaches this */
 	bool met_limit;      /* max_runs or the time limit has stopped a pass */
@@ -387,8 +390,6 @@ bool names_failed_calls(const struct fault_spec *f);
  * the state in which it strikes.
  */
 bool shrinker_has_chain_of_losses(const struct shrinker *s);
-/* Returns how many times the faults of the best run took a node down. */
-unsigned count_restarts(const struct shrinker *s);
 /*
  * Returns the next lost operation that the best run's failure needs, or NULL. It searches s->losses from index *next,
  * and advances that.

@@ -36,7 +36,7 @@ bool budget_affords(struct balance b, struct claim c)
 	/* Runs of the search that came between all of its own would evict its snapshots. */
 	const uint64_t runs = c.has_turn ? 1 : 8;
 	/* A costly failure would spend the advance without a result, and the search may meet it in a cheaper run. */
-	const uint64_t advanced_runs = c.has_begun ? runs : c.runs_left * 2 / 3;
+	const uint64_t advanced_runs = c.has_begun ? runs : MAX(c.runs_left * 2 / 3, 2 * runs);
 
 	if (c.urgency == URGENCY_DECIDES || b.explaining_us + runs * c.run_us <= b.search_us)
 		return true;

@@ -44,16 +44,26 @@ static uint64_t cost_as_branch(const struct trial *t)
 	return run_cost_us(&(struct run_result){.calls = recipe_own_calls(t->user, &t->res), .branch.is_branch = true});
 }
 
+/* Returns how many runs the explanation of such a run usually takes. Naming and proving a missing sync take most. */
+static uint64_t expected_runs(struct trial *t)
+{
+	enum : uint64_t { FIXED_RUNS = 6, RUNS_PER_FAULT = 3, RUNS_FOR_LOSSES = 20, CHAIN_RUNS = 100 };
+	const struct plan *plan = trial_applied(t);
+
+	if (plan_is_chain(plan))
+		return CHAIN_RUNS;
+	return FIXED_RUNS + RUNS_PER_FAULT * plan_count_faults(plan, INT64_MAX) + (t->res.disks.len ? RUNS_FOR_LOSSES : 0);
+}
+
 static struct claim claim_of(const struct exam *x)
 {
-	enum : uint64_t { USUAL_RUNS = 30, CHAIN_RUNS = 120, LAST_RUNS = 8 };
-	const struct spent spent = x->job ? x->job->spent : (struct spent){};
-	const uint64_t expected = plan_is_chain(trial_applied(x->t)) ? CHAIN_RUNS : USUAL_RUNS;
+	const uint64_t runs = x->job ? x->job->spent.runs : 0, expected = expected_runs(x->t);
 	const bool has_decided = x->urgency == URGENCY_DECIDES && x->shrinking;
 
 	return (struct claim){.urgency = has_decided ? URGENCY_NEW : x->urgency,
 			      .run_us = cost_as_branch(x->t),
-			      .runs_left = MAX(expected - MIN(spent.runs, expected), LAST_RUNS),
+			      /* One that has outlasted its estimate is seldom about to end. */
+			      .runs_left = MAX(expected - MIN(runs, expected), runs / 3),
 			      .has_begun = x->job,
 			      .has_turn = x == x->tr->current};
 }
