@@ -3,7 +3,7 @@
 #include "base/duration.h"
 #include "cli/cmd.h"
 #include "cli/cmd_folder.h"
-#include "search/shrink/shrink_run.h"
+#include "search/explain/shrink/shrink_run.h"
 
 int cmd_shrink(int argc, char **argv)
 {

@@ -17,7 +17,7 @@
 
 enum giving_up {
 	GIVING_UP_NO,
-	GIVING_UP_POSSIBLE, /* only further runs can decide (search/triage/lasting.h); until then it is a failure */
+	GIVING_UP_POSSIBLE, /* only further runs can decide (search/explain/lasting.h); until then it is a failure */
 	GIVING_UP_CERTAIN,
 };
 

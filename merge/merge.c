@@ -9,7 +9,7 @@
 #include "run/result.h"
 #include "search/flaky/suite_report.h"
 #include "search/flaky/test_journal.h"
-#include "search/triage/finds.h"
+#include "search/explain/finds/finds.h"
 #include "store/journal/header.h"
 #include "store/journal/record.h"
 #include "store/pack/folder.h"

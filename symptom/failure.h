@@ -1,7 +1,7 @@
 /*
  * One failure of a run: what failed, when, and whether another failure is the same (docs/reference/verdicts.md).
  * Two failures can have the same symptom, the same assertion, or the same cause. Only further runs show a cause, so
- * signature_compare() in search/triage/signature.h compares those.
+ * signature_compare() in search/explain/finds/signature.h compares those.
  */
 #ifndef SYMPTOM_FAILURE_H
 #define SYMPTOM_FAILURE_H

@@ -23,8 +23,8 @@
 #include "search/flaky/likely_reason.h"
 #include "search/flaky/runners/runner.h"
 #include "search/hunt/noise/noise.h"
-#include "search/shrink/subject.h"
-#include "search/triage/likely/triage_likely.h"
+#include "search/explain/shrink/subject.h"
+#include "search/explain/likely/triage_likely.h"
 #include "store/migrate/load.h"
 
 #include <fcntl.h>

@@ -5,7 +5,7 @@
 #include "search/flaky/account.h"
 #include "search/flaky/failed/reproduction.h"
 #include "search/flaky/suite.h"
-#include "search/triage/signature.h"
+#include "search/explain/finds/signature.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

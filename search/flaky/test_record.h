@@ -3,8 +3,8 @@
 #define FLAKY_TEST_RECORD_H
 
 #include "search/flaky/runners/listing.h"
-#include "search/triage/finds.h"
-#include "search/triage/likely/likelihood.h"
+#include "search/explain/finds/finds.h"
+#include "search/explain/likely/likelihood.h"
 #include "trial/tally.h"
 
 /* The result of a test. The report lists them in this order. */
@@ -105,7 +105,7 @@ struct test_record {
 	bool suspect_reordered; /* the project's command never has the order of `suspect_in` */
 	unsigned isolations;
 	bool isolation_cut;              /* the last isolation ran out of time */
-	json_t *answers;                 /* lets that isolation resume (search/shrink/subject.h), or NULL */
+	json_t *answers;                 /* lets that isolation resume (search/explain/shrink/subject.h), or NULL */
 	const struct pass *confirmed_in; /* a suite run in which it also fails with the default clock, or NULL */
 
 	/* These members decide the test's share of the budget. */

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "engine/threads/stall.h"
-#include "search/triage/find_sites.h"
+#include "search/explain/finds/find_sites.h"
 #include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/messages/classes.h"
 

@@ -12,7 +12,7 @@
 #include "run/result/setup.h"
 #include "search/hunt/hunt_state.h"
 #include "search/hunt/noise/noise.h"
-#include "search/triage/runs.h"
+#include "search/explain/runs.h"
 #include "store/rundir/claim.h"
 #include "store/pack/folder.h"
 #include "store/rundir/bounds.h"

@@ -9,7 +9,7 @@
 #include "search/hunt/memory/memory.h"
 #include "search/hunt/search.h"
 #include "search/hunt/values/turns.h"
-#include "search/triage/queue.h"
+#include "search/explain/queue.h"
 #include "store/journal/journal.h"
 
 struct watch {

@@ -3,7 +3,7 @@
 
 #include "base/mem.h"
 #include "run/line_store.h"
-#include "search/triage/runs.h"
+#include "search/explain/runs.h"
 
 #include <inttypes.h>
 #include <time.h>

@@ -9,7 +9,7 @@
 #include "run/config/fault_value.h"
 #include "run/config/switch_spec.h"
 #include "run/observed.h"
-#include "search/triage/likely/likelihood.h"
+#include "search/explain/likely/likelihood.h"
 #include "search/hunt/faults/fault_entry.h"
 #include "search/hunt/weighted.h"
 #include "engine/threads/stall_place.h"

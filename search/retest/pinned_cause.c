@@ -11,9 +11,9 @@
 #include "base/remove_tree.h"
 #include "engine/threads/result.h"
 #include "run/result/cost.h"
-#include "search/shrink/shrink_run.h"
-#include "search/triage/budget.h"
-#include "search/triage/signature.h"
+#include "search/explain/shrink/shrink_run.h"
+#include "search/explain/budget.h"
+#include "search/explain/finds/signature.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -93,7 +93,7 @@ static struct retest_failure *next_to_compare(const struct retest *r)
 	return next;
 }
 
-/* Returns whether the account of search/triage/budget.h pays for shrinking the failure now. */
+/* Returns whether the account of search/explain/budget.h pays for shrinking the failure now. */
 static bool affords(const struct retest *r, const struct retest_failure *f)
 {
 	const struct balance balance = {.search_us = r->en.searching.cost_us,

@@ -7,8 +7,8 @@
 #include "run/host_files/epoch.h"
 #include "run/result.h"
 #include "search/retest/rehunt.h"
-#include "search/triage/budget.h"
-#include "search/triage/own_syncs.h"
+#include "search/explain/budget.h"
+#include "search/explain/finds/own_syncs.h"
 #include "store/migrate/retest.h"
 
 #include <inttypes.h>

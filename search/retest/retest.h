@@ -10,7 +10,7 @@
 #include "engine/engine.h"
 #include "search/dimension/neighbour.h"
 #include "search/retest/pinned_test.h"
-#include "search/triage/finds.h"
+#include "search/explain/finds/finds.h"
 #include "store/pin/subject.h"
 
 enum { RETEST_RUNS_DEFAULT = 100, RETEST_RUNS_MAX = 1000000 };

@@ -4,7 +4,7 @@
 #include "base/array.h"
 #include "base/mem.h"
 #include "run/result.h"
-#include "search/triage/signature.h"
+#include "search/explain/finds/signature.h"
 #include "store/pin/recorded_failure.h"
 
 #include <inttypes.h>

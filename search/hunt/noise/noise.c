@@ -5,7 +5,7 @@
 #include "run/config/fault_value.h"
 #include "run/config/switch_spec.h"
 #include "search/hunt/generator.h"
-#include "search/triage/likely/likelihood.h"
+#include "search/explain/likely/likelihood.h"
 #include "vclock/clock.h"
 
 #include <inttypes.h>

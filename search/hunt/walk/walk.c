@@ -11,7 +11,7 @@
 #include "engine/threads/stall_place.h"
 #include "run/config/switch_spec.h"
 #include "search/hunt/walk/walk_list.h"
-#include "search/triage/likely/likelihood.h"
+#include "search/explain/likely/likelihood.h"
 
 #include <stdlib.h>
 

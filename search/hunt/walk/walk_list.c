@@ -7,7 +7,7 @@
 #include "binary/demangle.h"
 #include "engine/threads/race.h"
 #include "run/observed.h"
-#include "search/triage/likely/likelihood.h"
+#include "search/explain/likely/likelihood.h"
 
 #include <ctype.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* Leaving out what a failure does not need: the smallest sets and numbers, whatever the number of candidates tried at once. */
 #include "base/mem.h"
 #include "base/rng.h"
-#include "search/shrink/shrink.h"
+#include "search/explain/shrink/shrink.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

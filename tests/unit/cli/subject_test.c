@@ -1,6 +1,6 @@
 /* The search for the tests that a victim needs: its result, its number of runs, and that it goes on after a cut. */
 #include "search/flaky/runners/listing.h"
-#include "search/shrink/subject.h"
+#include "search/explain/shrink/subject.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* What -failed reads from logs and from JUnit XML, and which failures match that. */
 #include "base/mem.h"
 #include "search/flaky/results/job_log.h"
-#include "search/triage/likely/report.h"
+#include "search/explain/likely/report.h"
 #include "symptom/former.h"
 #include "symptom/symptom.h"
 

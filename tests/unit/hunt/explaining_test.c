@@ -1,7 +1,7 @@
 /* How a hunt divides its cost between searching and explaining, and the order in which its finds are listed. */
 #include "base/mem.h"
-#include "search/triage/budget.h"
-#include "search/triage/finds.h"
+#include "search/explain/budget.h"
+#include "search/explain/finds/finds.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-#include "search/triage/likely/likelihood.h"
+#include "search/explain/likely/likelihood.h"
 
 #include "base/mem.h"
 #include "engine/threads/stall.h"

@@ -1,12 +1,12 @@
 /* Tests what each command answers to "is this the same failure?", for pairs of finds and pins. */
-#include "search/triage/signature.h"
+#include "search/explain/finds/signature.h"
 
 #include "base/mem.h"
 #include "engine/threads/race.h"
 #include "engine/threads/stall.h"
 #include "search/flaky/test_record.h"
 #include "search/retest/retest.h"
-#include "search/triage/finds.h"
+#include "search/explain/finds/finds.h"
 #include "store/migrate/migrate.h"
 #include "store/pin/recorded_failure.h"
 #include "symptom/symptom.h"

@@ -1,7 +1,7 @@
-/* Which find a failed run belongs to. A made-up program answers the further runs, in place of triage/runs.c. */
+/* Which find a failed run belongs to. A made-up program answers the further runs, in place of explain/runs.c. */
 #include "base/mem.h"
 #include "search/hunt/recipe.h"
-#include "search/triage/runs.h"
+#include "search/explain/runs.h"
 #include "store/pin/recorded_failure.h"
 #include "symptom/symptom.h"
 
