@@ -112,7 +112,7 @@ static void conversations_are_paired(void **state)
 
 static void logs_are_paired_alike(void **state)
 {
-	static const struct request_operation op = {OPERATION_GRPC, true, 7, "name", "regex"};
+	static const struct request_operation op = {OPERATION_GRPC, true, 7, "name", "regex", 0};
 
 	for (const struct row *row = rows; !strchr(row->events, '_'); row++) {
 		const struct sent_message *v[16] = {0};
