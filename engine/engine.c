@@ -344,25 +344,35 @@ void engine_settle(struct engine *en, struct trial *t)
 	drop_trials(r, r->drop_from);
 }
 
-static void add_run(struct spent *spent, const struct trial *t)
+/*
+ * Returns the cost of the run that has just ended under the wall-clock limit `limit_s`. A run that reaches it may have made
+ * few syscalls, so it costs that limit. If the host has starved it, it costs nothing, because it is then repeated.
+ */
+static uint64_t cost_of(const struct trial *t, int64_t limit_s)
 {
-	constexpr uint64_t US_PER_S = 1000000;
+	const int64_t limit_us = limit_s * 1000000, cpu_us = t->res.supervisor_us + t->res.guests_us;
 
+	if (!t->timed_out)
+		return run_cost_us(&t->res);
+	return 2 * cpu_us >= limit_us ? (uint64_t)limit_us : 0;
+}
+
+static void add_run(struct spent *spent, const struct trial *t, int64_t limit_s)
+{
 	spent->runs++;
-	/* A run that computes without end makes few syscalls, and the host's speed decides how many. */
-	spent->cost_us += t->timed_out ? (uint64_t)t->cfg.timeout_s * US_PER_S : run_cost_us(&t->res);
+	spent->cost_us += cost_of(t, limit_s);
 	spent->real_ms += t->res.real_ms;
 }
 
 /* Charges the run that has just ended to the search or to explaining, and to its side job if it has one. */
-static void charge(const struct job *job)
+static void charge(const struct job *job, int64_t limit_s)
 {
 	struct round *command = job->round->command;
 	const bool is_side = job->round != command;
 
-	add_run(is_side || job->suspect ? &command->en->explaining : &command->en->searching, &job->trial);
+	add_run(is_side || job->suspect ? &command->en->explaining : &command->en->searching, &job->trial, limit_s);
 	if (is_side)
-		add_run(&command->side->spent, &job->trial);
+		add_run(&command->side->spent, &job->trial, limit_s);
 }
 
 /*
@@ -372,10 +382,11 @@ static void charge(const struct job *job)
 static void run_ended(struct job *job)
 {
 	struct round *r = job->round;
+	const int64_t limit_s = job->trial.cfg.timeout_s;
 
 	r->running--;
 	patience_restore(job);
-	charge(job);
+	charge(job, limit_s);
 	r->costly_debt = patience_debt(r->costly_debt, job);
 	if (job->is_copy) {
 		release(r, job);
@@ -451,7 +462,8 @@ static void serve_side_jobs(struct round *r)
 {
 	const struct source *source = r->source;
 
-	while (source->side_job) {
+	/* A choice while all lanes are busy would depend on when the wait for them has woken up. */
+	while (source->side_job && (r->side || has_room(r))) {
 		struct round *own;
 
 		if (may_go_on(r->en))

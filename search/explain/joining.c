@@ -110,7 +110,7 @@ struct find *join_by_remedy(const struct exam *x, size_t from)
 	return nullptr;
 }
 
-bool join_later_find(void *ctx)
+bool join_later_find(void *ctx, int *signal)
 {
 	struct exam *x = ctx;
 	const size_t from = x->compared_finds;
@@ -119,6 +119,7 @@ bool join_later_find(void *ctx)
 		return false;
 	x->compared_finds = x->tr->finds.n;
 	x->joined = join_by_remedy(x, from);
+	*signal = x->tr->en->tally.signal;
 	return x->joined;
 }
 

@@ -13,7 +13,7 @@
  */
 struct find *join_by_remedy(const struct exam *x, size_t from);
 /* Implements shrink_guide.has_joined() for the struct exam `ctx`, with the finds that are new since its last call. */
-bool join_later_find(void *ctx);
+bool join_later_find(void *ctx, int *signal);
 /* Implements shrink_guide.compare() for the struct exam `ctx`. It sets exam.joined if the shrink is to end. */
 enum cause_news join_by_cause(void *ctx, struct find_record *named, bool is_final);
 

@@ -148,7 +148,7 @@ bool triage_accepts(const struct suspect *s, struct find *known)
 
 	/* One of several faults may only set the timing of the others, which shrinking can show. */
 	if ((other_site && plan_count_faults(trial_applied(s->t), INT64_MAX) == 1) || is_other_bug(s, known)) {
-		known->refused = s->t->index + 1;
+		map_increment(&known->refused, s->t->index + 1);
 		return false;
 	}
 	if (other_site || (foreign && triage_repeat_without(s, foreign, HARM_NONE) != SYMPTOM_STAYS))

@@ -21,7 +21,7 @@ enum recurrence triage_repeat_without(const struct suspect *s, unsigned ingredie
 /*
  * Makes runs to decide whether the failure is the known one of the pin `known`. It is if the run needs a sort of fault
  * that the pin needs, no other sort apart from delays, and no fault at another message or file. If the function returns
- * false, shrinking may still show the same cause, unless it has set known->refused.
+ * false, shrinking may still show the same cause, unless it has added the run to known->refused.
  */
 bool triage_accepts(const struct suspect *s, struct find *known);
 

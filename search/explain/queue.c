@@ -20,20 +20,21 @@ static bool has_group(const struct exam *x, size_t group)
 
 /* ---- urgency ---- */
 
-/* Returns how urgent the run is, if the finds stay as they are. */
-static enum urgency urgency_of(const struct exam *x)
+/* Returns how urgent the run is, if the finds stay as they are. It also sets x->has_pin. */
+static enum urgency urgency_of(struct exam *x)
 {
 	struct triage *tr = x->tr;
-	bool needs_runs = x->job, may_be_accepted = triage_may_tolerate(tr, x->t), is_new = false;
+	bool needs_runs = x->job, is_new = false;
 
+	x->has_pin = false;
 	for (size_t i = 0; i < x->ngroups; i++) {
 		const struct find *earlier = finds_of_group(&tr->finds, x->groups[i]);
 
 		needs_runs = needs_runs || !triage_find_without_runs(tr, x->t, x->groups[i]);
-		may_be_accepted |= earlier && earlier->pin;
+		x->has_pin |= earlier && earlier->pin;
 		is_new |= !earlier || find_is_accepted(earlier) || triage_has_new_cause(tr, x->t, x->groups[i]);
 	}
-	if (!needs_runs || !triage_may_shrink(tr, x->t) || (may_be_accepted && !x->shrinking))
+	if (!needs_runs || !triage_may_shrink(tr, x->t) || x->has_pin || (triage_may_tolerate(tr, x->t) && !x->shrinking))
 		return URGENCY_DECIDES;
 	return is_new && !outcome_unclear(&x->t->res) ? URGENCY_NEW : URGENCY_SPARE;
 }
@@ -58,7 +59,8 @@ static uint64_t expected_runs(struct trial *t)
 static struct claim claim_of(const struct exam *x)
 {
 	const uint64_t runs = x->job ? x->job->spent.runs : 0, expected = expected_runs(x->t);
-	const bool has_decided = x->urgency == URGENCY_DECIDES && x->shrinking;
+	/* Only a whole shrink can show that a race is the pinned one, so that shrink stays urgent. */
+	const bool has_decided = x->urgency == URGENCY_DECIDES && x->shrinking && !x->has_pin;
 
 	return (struct claim){.urgency = has_decided ? URGENCY_NEW : x->urgency,
 			      .run_us = cost_as_branch(x->t),

@@ -14,6 +14,7 @@ struct exam {
 	size_t *groups, ngroups; /* its symptoms, as indexes into finds.groups */
 	struct side_job *job;    /* NULL until its first turn */
 	enum urgency urgency;    /* as of the last change of the finds */
+	bool has_pin;            /* a pin of -known has one of its symptoms, and no other find has that */
 
 	/* These describe the symptom that is being examined. */
 	size_t group;

@@ -114,8 +114,10 @@ struct side_job *retest_choose_comparison(void *ctx, bool is_last)
 	const bool has_all_results = is_last && r->en.tally.done == r->sorts.len;
 	struct retest_failure *f;
 
-	if (r->comparison || r->en.tally.signal || *r->en.e.msg || deadline_has_passed(r->deadline_ms))
-		return r->comparison;
+	if (r->comparison)
+		return is_last || affords(r, &r->failures[r->compared]) ? r->comparison : NULL;
+	if (r->en.tally.signal || *r->en.e.msg || deadline_has_passed(r->deadline_ms))
+		return NULL;
 	f = next_to_compare(r);
 	if (!f || !(has_all_results || (r->deadline_ms && affords(r, f))))
 		return NULL;

@@ -90,7 +90,7 @@ bool retest_has_stored_symptom(const struct retest *r, const struct run_result *
 
 /*
  * Makes the trial the run that the report shows for the symptom `group`, if precedes() ranks it before the present one.
- * Once the comparison of the present run's cause has begun, only a run that counts replaces it.
+ * Once the comparison of the present run's cause has begun, a run does not replace it merely for being earlier.
  */
 static void offer_as_representative(struct retest *r, size_t group, struct retest_failure f, const struct trial *t)
 {
@@ -100,10 +100,8 @@ static void offer_as_representative(struct retest *r, size_t group, struct retes
 	failure_clear(&own);
 	if (!precedes(&f, &r->failures[group]))
 		return;
-	if (r->failures[group].is_compared && !f.counts) {
-		r->failures[group].is_accepted = f.is_accepted;
+	if (r->failures[group].is_compared && !f.counts && f.is_accepted == r->failures[group].is_accepted)
 		return;
-	}
 	f.run = copy_run(candidate_of(&t->cfg, NULL), &t->cfg.faults->plan);
 	result_copy(&f.res, &t->res);
 	buf_add(&f.runs, r->failures[group].runs.data, r->failures[group].runs.len);

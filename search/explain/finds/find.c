@@ -307,6 +307,7 @@ void find_free(struct find *find)
 	json_decref(find->pinned_tests);
 	json_decref(find->pinned_switches);
 	free(find->pin);
+	map_clear(&find->refused);
 	failure_clear(&find->pinned);
 	avoidance_clear(&find->avoidance);
 	buf_clear(&find->avoided_by);

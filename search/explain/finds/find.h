@@ -5,6 +5,7 @@
 #ifndef SEARCH_EXPLAIN_FINDS_FIND_H
 #define SEARCH_EXPLAIN_FINDS_FIND_H
 
+#include "base/map.h"
 #include "report/find/record.h"
 #include "report/groups.h"
 #include "run/config/plan/fault_harm.h"
@@ -69,7 +70,7 @@ struct find {
 	uint64_t last_run;        /* the last run that find_count() has counted */
 	uint64_t examined_run;    /* the last counted run that had waited in the queue of triage */
 	bool has_untried_remedy;  /* as in struct shrink_report, so later runs do not get it */
-	uint64_t refused;         /* for a pin: trial.index + 1 of the last run that needed another message or file */
+	struct map refused;       /* for a pin: trial.index + 1 of each run that needed another message or file */
 	bool site_seen;           /* for a pin: some run has contained the message or file of the pinned fault */
 	size_t *groups, ngroups;  /* the find's symptoms, as indexes into finds.groups */
 };

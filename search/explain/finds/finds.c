@@ -55,7 +55,7 @@ static bool accepts(const struct find *pin, const struct find *find, const struc
 	struct signature later = signature(find);
 
 	later.cfg = cfg;
-	return pin->refused != find->index + 1 && signature_compare(signature(pin), later) == LIKENESS_SAME;
+	return !map_get(&pin->refused, find->index + 1) && signature_compare(signature(pin), later) == LIKENESS_SAME;
 }
 
 struct find *finds_alike(const struct finds *f, const struct find *other, const struct run_config *cfg)

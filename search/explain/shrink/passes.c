@@ -274,7 +274,7 @@ static void run_pass(struct shrinker *s, struct shrink_pass pass)
 	const uint64_t charged = s->charged;
 
 	if (!s->has_joined && !shrinker_is_stopped(s) && s->guide)
-		s->has_joined = s->guide->has_joined(s->guide->ctx);
+		s->has_joined = s->guide->has_joined(s->guide->ctx, &s->signal);
 	shrinker_allow(s, pass.stage, pass.late_runs);
 	if ((pass.stage == STAGE_POLISH ? shrinker_may_polish(s) : !shrinker_spent(s)) &&
 	    !(pass.edits_faults && shrinker_stall(s).fault))

@@ -39,7 +39,7 @@ answers 1 'it counts in another line, with another assertion' 'fails? with the s
 says 'the race is shown' 'meanwhile writes stock in work \(shop.c:7\)'
 says 'its runs count as failed' " $(jq -s 'map(select(.verdict == "fail" and (.only_listed | not))) | length' "$json") failed in"
 answers 1 'JSON has its run directory' 'expected == stock' simrun replay "$(jq -r '.run_folder // empty' "$json")"
-answers 1 'under -for, it is shrunk beside the search' 'with the same cause' "${retest[@]}" -j 2 -runs 80 -for 10m moved.json
+answers 1 'also under -for, and with two jobs' 'with the same cause' "${retest[@]}" -j 2 -runs 80 -for 10m moved.json
 jq 'del(.causes[].details)' moved.json >old.json
 answers 1 'also for a pin without details' 'with the same cause' "${retest[@]}" old.json
 edit '/unistd/d; s/stock++;/orders++; __sync_fetch_and_add(\&stock, 1);/; s/expected == stock/expected == orders/'
