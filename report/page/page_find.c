@@ -10,7 +10,7 @@
 #include <string.h>
 
 /* These are in run_page.html. Guests' text cannot imitate them, because a page escapes each '<' of it. */
-static const char begin_mark[] = "<!--find-->", end_mark[] = "<!--/find-->";
+static const char begin_mark[] = "<pre id=\"find-text\">", end_mark[] = "</pre>";
 
 /* Returns the text between the marks and sets *n, or returns NULL if the page has no such part or it holds markup. */
 static const char *part_of(const struct buf *page, size_t *n)

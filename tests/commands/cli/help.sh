@@ -17,7 +17,7 @@ exits 0 '-h' simrun -h
 equal "-h follows a new user's path" "$(sed -n 's/^  simrun \([a-z-]*\).*/\1/p' out | head -n 7 | xargs)" \
 	'doctor init -faults hunt replay retest pin'
 says 'and says where the other commands are' '^simrun help all lists every command'
-answers 129 'a shrink has no parallel runs' "'-j' does not apply" simrun shrink
+answers 129 'a shrink has no parallel runs' "'-j' does not apply" simrun shrink -j 2 seed-1
 answers 0 'hunt -h says where the rest is' '^simrun help hunt lists [0-9]+ more options' simrun hunt -h
 for option in dependency runs j vary; do says "hunt -h has -$option" "^  -$option "; done
 says 'and -accept, which a last line can name' '^  -accept '

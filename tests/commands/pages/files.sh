@@ -26,6 +26,9 @@ equal 'the output of all nodes' "$(data $page '[.lines[] | select(.[2] == "outpu
 silent "no markup of a guest, and no variable's value" '<img|<!--|hunter2' $page
 
 cp $page first.html
+exits 0 'export -html over the page' simrun export -html seed-1
+exits 0 'keeps the words of its find' cmp first.html $page
+sed -i 's/\(<pre id="find-text">\)[^<]*/\1/' first.html # only the page has those words
 rm $page
 echo precious >elsewhere && ln -s "$PWD/elsewhere" $page
 exits 0 'export -html' simrun export -html seed-1

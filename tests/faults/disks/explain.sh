@@ -175,7 +175,7 @@ equal 'a small budget: nor does cause.json' "$(cause '[.proved, .remedy]')" '[fa
 # shrink_of NAME OPTION...
 shrink_of() {
 	capture simrun -q -sched fifo -disk posix "${@:2}"
-	exits 1 "$1: shrink" simrun shrink -q -runs 24 seed-1
+	exits 1 "$1: shrink" simrun shrink -q -runs "${runs:-24}" seed-1
 }
 at_nice=power:node=db,downtime=1ms,call=getpriority # which nice calls
 
@@ -250,9 +250,9 @@ shrink_of 'a repeated creation' -fault power:node=db,at=1s,downtime=1ms,policy=a
 cause_says 'a repeated creation: needs only a crash' '^needs only the crash'
 silent 'a repeated creation: needs neither a sync nor posix' 'never made durable|no more than POSIX'
 
-# Here the crash must come after a further operation, where the shrink does not try one.
+# Here the crash must come after a further operation, where a short shrink does not try one.
 sed -i 's/: >file;/echo >file;/; s/\[ -s file \]/[ ! -s file ] || grep -q x file/' again.sh
-shrink_of 'a longer creation' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost -fault $at_nice,when=2,policy=none-lost sh again.sh
+runs=12 shrink_of 'a longer creation' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost -fault $at_nice,when=2,policy=none-lost sh again.sh
 says 'a longer creation: a crash may be enough' '  a restart follows this loss, so a crash'
 equal 'a longer creation: is not said to need posix' "$(cause .needs_posix)" false
 

@@ -74,7 +74,7 @@ part_time() {
 part_correct() {
 	succeeds 'a correct store passes' "${hunt[@]}" ./test.sh kv
 	holds 'it has had aged runs, but fewer than a third' "$(aged_runs) > 3 && $(aged_runs) < 70 / 3"
-	says 'which the pass counts' ' [0-9]+ runs with an aged store'
+	says 'which the pass counts' ' [0-9]+ runs with an aged store' .simrun/passed.html
 	succeeds 'a short hunt' "${probe[@]}" -runs 28 ./test.sh kv
 	equal 'has no probe' "$(aged_runs)" 0
 	succeeds 'a hunt with -fill 0' "${probe[@]}" ./test.sh kv -fill 0

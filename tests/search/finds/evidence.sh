@@ -120,9 +120,9 @@ service_output() {
 	answers 1 'and a hunt' 'ledger \| ERROR dead-lettering' "${hunt[@]}" -shrink 0 "${outage[@]}" sh -c "$test"
 	silent '... which hides the threads of nodes that are working' 'threads at the end'
 	page=$(sed -n 's/^  page: *//p' "$out_file")
-	says "the run's page has them" '<!--find-->.*threads at the end.*relay waits for' "$page"
+	says "the run's page has them" '<pre id="find-text">.*threads at the end.*relay waits for' "$page"
 	capture simrun replay -messages all "${page%/*}"
-	says '... also after it is built again' '<!--find-->.*threads at the end.*relay waits for' "$page"
+	says '... also after it is built again' '<pre id="find-text">.*threads at the end.*relay waits for' "$page"
 }
 
 double_closes

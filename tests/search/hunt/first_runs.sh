@@ -61,7 +61,7 @@ sleep 2
 grep -q one log || { [ "$1" = torn ] && [ ! -s log ]; }
 END
 capture simrun -seed 2 -disk ext4 -fault 'power:node=db,at=1s,downtime=1ms,lose=write:*' sh record.sh lost
-answers 1 'a short shrink of lose=write:* names the write' 'write of 3003 bytes .* of .log.' simrun shrink -runs 3 seed-2
+answers 1 'a short shrink of lose=write:* names the write' 'write of 3003 bytes .* of .log.' simrun shrink -runs 2 seed-2
 capture simrun -seed 3 -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lose=head:*' sh record.sh torn
 answers 1 'a shrink of lose=head:* says what is left' 'of .log. was torn \(only its end survived\)$' simrun shrink seed-3
 says 'and recommends no sync' 'no sync helps'
