@@ -300,6 +300,9 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 		find_free(fresh);
 		return x->joined;
 	}
+	if (x->may_shrink && tr->en->tally.signal && !fresh->record.shrunk)
+		find_say_as(&fresh->record.notes, ROLE_NOTE,
+			    "the hunt was interrupted before it explained this; run simrun shrink to find the cause");
 	/* Decide whether the new find is tolerated, and add its hints and its rating. */
 	fresh->harm = MIN(fresh->harm, harm_of_plan(trial_applied(x->t)));
 	find_suggest_dependency(fresh, &tr->stock);

@@ -124,7 +124,7 @@ static void add_counts(const struct hunt *h, struct buf *out)
 	if (finds > 1)
 		buf_addf(out, "  %zu distinct failures", finds);
 	if (h->en.explaining.runs)
-		buf_addf(out, "  %u%% spent on searching", search_percent(h));
+		buf_addf(out, "  search %u%%", search_percent(h));
 }
 
 /* Shows the status line. Only -for gives it a countdown, because an estimate from -runs would rise with every find. */

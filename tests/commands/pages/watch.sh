@@ -56,7 +56,7 @@ END
 		"${hunt[@]}" -html slow.html sh slow.sh >"$out_file" &
 	await $! grep -qE 'explaining \(try [0-9]+, 3/3 faults\) driver: lost' "$out_file"
 	equal 'the progress line has the symptom and the state of the shrink' $? 0
-	says 'it counts the failed run, although that has no find yet' '2 runs  1 failed  ([0-9]+% spent on searching  )?explaining'
+	says 'it counts the failed run, although that has no find yet' '2 runs  1 failed  (search [0-9]+%  )?explaining'
 	await $! grep -q 'not yet .*explained' slow.html
 	kill -KILL "$(cat "$work/pid")" && wait $!
 	says 'a failure is on the page before it is explained' '<h3>driver: lost' slow.html
