@@ -8,7 +8,8 @@
 int cmd_shrink(int argc, char **argv)
 {
 	static const struct option own[] = {
-		{"runs", "N", 0, "the most runs for making the run smaller; naming and\nproving its cause take further runs",
+		{"runs", "N", 0,
+		 "the most runs for making the run smaller; naming and\nproving its cause take further runs",
 		 NUMBER_IN(struct run_options, max_runs, 1, UINT64_MAX)},
 		{"for", .help = "after this wall-clock time, make only the runs that\nname the cause"},
 		OPTIONS_END,

@@ -345,8 +345,8 @@ void engine_settle(struct engine *en, struct trial *t)
 }
 
 /*
- * Returns the cost of the run that has just ended under the wall-clock limit `limit_s`. A run that reaches it may have made
- * few syscalls, so it costs that limit. If the host has starved it, it costs nothing, because it is then repeated.
+ * Returns the cost of the run that has just ended under the wall-clock limit `limit_s`. A run that reaches it may have
+ * made few syscalls, so it costs that limit. If the host has starved it, it costs nothing, because it is then repeated.
  */
 static uint64_t cost_of(const struct trial *t, int64_t limit_s)
 {

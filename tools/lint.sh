@@ -103,7 +103,7 @@ clean 'form: no function that cannot be used safely' \
 
 # ---- simrun does not parse its own sentences ----
 # These files read other programs' text.
-parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|shrink/loss_words)|report/find/suspect'
+parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|explain/causes/loss_words)|report/find/suspect'
 parsers+='|run/line_store|symptom/(digest|exception|outage|retries|runtimes|test_runners)|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
 parsers+='|cli/starter/script_variables|masking/dotenv|tracer/debug/v8/source|workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/explain/finds/find_sites' # a shell's script, and a trigger's expression

@@ -36,8 +36,8 @@ bool budget_goes_before(struct claim a, struct claim b);
  */
 bool budget_overtakes(struct claim later, struct claim earlier);
 /*
- * Returns whether the account pays for the claim's next run. An explanation begins or resumes only for several runs in a
- * row. It begins on the advance only if that pays for most of it.
+ * Returns whether the account pays for the claim's next run. An explanation begins or resumes only for several runs in
+ * a row. It begins on the advance only if that pays for most of it.
  */
 bool budget_affords(struct balance b, struct claim c);
 /* Returns whether explaining has cost less than the search. Runs that only assign failures more exactly need that. */

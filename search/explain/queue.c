@@ -34,7 +34,8 @@ static enum urgency urgency_of(struct exam *x)
 		x->has_pin |= earlier && earlier->pin;
 		is_new |= !earlier || find_is_accepted(earlier) || triage_has_new_cause(tr, x->t, x->groups[i]);
 	}
-	if (!needs_runs || !triage_may_shrink(tr, x->t) || x->has_pin || (triage_may_tolerate(tr, x->t) && !x->shrinking))
+	if (!needs_runs || !triage_may_shrink(tr, x->t) || x->has_pin ||
+	    (triage_may_tolerate(tr, x->t) && !x->shrinking))
 		return URGENCY_DECIDES;
 	return is_new && !outcome_unclear(&x->t->res) ? URGENCY_NEW : URGENCY_SPARE;
 }
@@ -53,7 +54,8 @@ static uint64_t expected_runs(struct trial *t)
 
 	if (plan_is_chain(plan))
 		return CHAIN_RUNS;
-	return FIXED_RUNS + RUNS_PER_FAULT * plan_count_faults(plan, INT64_MAX) + (t->res.disks.len ? RUNS_FOR_LOSSES : 0);
+	return FIXED_RUNS + RUNS_PER_FAULT * plan_count_faults(plan, INT64_MAX) +
+	       (t->res.disks.len ? RUNS_FOR_LOSSES : 0);
 }
 
 static struct claim claim_of(const struct exam *x)

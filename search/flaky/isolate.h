@@ -1,8 +1,8 @@
 /*
  * Isolates a test that has failed in a suite run: finds whether it fails alone, or needs another test before it or in
  * parallel with it, or a certain clock. The smallest failing run becomes its find. A suite run changes several
- * dimensions at once, so the first runs reset one at a time. The shrinker (search/explain/shrink/subject.h) then reduces the
- * one that matters.
+ * dimensions at once, so the first runs reset one at a time. The shrinker (search/explain/shrink/subject.h) then
+ * reduces the one that matters.
  */
 #ifndef FLAKY_ISOLATE_H
 #define FLAKY_ISOLATE_H

@@ -29,7 +29,7 @@ struct hunt {
 	struct pace pace;
 	struct watch watch;
 	struct costly costly;
-	struct side_job *chore;  /* a side job of the hunt itself, outside the queue of triage; or NULL */
+	struct side_job *chore; /* a side job of the hunt itself, outside the queue of triage; or NULL */
 	struct slow_recovery slow_recovery;
 	size_t completed;        /* the number of finds that add_conversation() has seen */
 	char *baseline;          /* the directory of a run without faults that has just failed; or NULL */

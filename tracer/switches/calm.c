@@ -1,8 +1,9 @@
 /*
- * The probes with which shrinking bisects a schedule (search/explain/causes/decision_cause.c). A decision is a step of the
- * scheduler at which several threads can run, or a switch holds one. They are counted from the profile's "from_ns" on.
- * From the decision "calm" on, no switch holds a thread, and the thread that has waited longest runs until it blocks.
- * From the decision "show" on, the result lists where threads and goroutines are as they begin and end time slices.
+ * The probes with which shrinking bisects a schedule (search/explain/causes/decision_cause.c). A decision is a step of
+ * the scheduler at which several threads can run, or a switch holds one. They are counted from the profile's "from_ns"
+ * on. From the decision "calm" on, no switch holds a thread, and the thread that has waited longest runs until it
+ * blocks. From the decision "show" on, the result lists where threads and goroutines are as they begin and end time
+ * slices.
  */
 #include "base/mem.h"
 #include "base/parse/json_get.h"

@@ -21,7 +21,8 @@ struct shrink_guide {
 	bool knows_syncs; /* earlier finds are missing syncs, so it pays to name a chain's sync before reducing it */
 	bool (*is_late)(void *ctx); /* returns whether only the runs that name the cause may still be made */
 	bool (*may_polish)(void *ctx);
-	/* Is called between passes, and may make runs. It returns true as for CAUSE_HAS_FIND, and sets *signal if one has come. */
+	/* Is called between passes, and may make runs. It returns true as for CAUSE_HAS_FIND, and sets *signal if one
+	 * has come. */
 	bool (*has_joined)(void *ctx, int *signal);
 	/*
 	 * Compares the best run so far with the earlier finds, and takes over what *named holds. Without `is_final`,

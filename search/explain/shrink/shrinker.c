@@ -452,7 +452,8 @@ static bool gives_up(const struct shrinker *s)
 {
 	enum { MISSES_MAX = 6 };
 
-	return s->stage == STAGE_SIMPLIFY && s->misses >= MISSES_MAX && s->guide && !s->guide->may_polish(s->guide->ctx);
+	return s->stage == STAGE_SIMPLIFY && s->misses >= MISSES_MAX && s->guide &&
+	       !s->guide->may_polish(s->guide->ctx);
 }
 
 int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)

@@ -24,15 +24,15 @@
 enum { FEW_FAULTS = 3 }; /* a reader can follow this many faults, so merging them only polishes */
 
 /*
- * The stages of a shrink. The passes that reduce, simplify or polish share max_runs. Each of the others has as many runs for
- * itself, so a long plan cannot use up the runs that name its cause.
+ * The stages of a shrink. The passes that reduce, simplify or polish share max_runs. Each of the others has as many
+ * runs for itself, so a long plan cannot use up the runs that name its cause.
  */
 enum shrink_stage {
-	STAGE_REDUCE, /* removes faults */
+	STAGE_REDUCE,   /* removes faults */
 	STAGE_SIMPLIFY, /* makes them plainer; a search that cannot afford to polish gives up after a few misses */
-	STAGE_POLISH, /* lowers counts; it is skipped unless shrinker_may_polish() */
-	STAGE_NAME,   /* finds what the failure needs, and tries a remedy once */
-	STAGE_PROVE,  /* tries a remedy on other runs, and finds out where else the failure occurs */
+	STAGE_POLISH,   /* lowers counts; it is skipped unless shrinker_may_polish() */
+	STAGE_NAME,     /* finds what the failure needs, and tries a remedy once */
+	STAGE_PROVE,    /* tries a remedy on other runs, and finds out where else the failure occurs */
 };
 
 /* The result of a candidate's run. ANSWER_FAILS means that it fails in the same way as the recorded run. */
@@ -144,18 +144,18 @@ struct shrinker {
 	bool has_joined;        /* the guide has ended the shrink, because its run belongs to an earlier find */
 	struct candidate first; /* the recorded run */
 
-	uint64_t runs;       /* the number of runs that were really made */
-	uint64_t charged;    /* the results that passes have asked for, cached ones included; max_runs limits this */
-	uint64_t cut;        /* the number of candidates that were abandoned at cut_ns */
-	uint64_t timeouts;   /* the candidates that reached the wall-clock limit */
-	uint64_t reducing;   /* the part of `charged` that the passes which share max_runs have asked for */
+	uint64_t runs;     /* the number of runs that were really made */
+	uint64_t charged;  /* the results that passes have asked for, cached ones included; max_runs limits this */
+	uint64_t cut;      /* the number of candidates that were abandoned at cut_ns */
+	uint64_t timeouts; /* the candidates that reached the wall-clock limit */
+	uint64_t reducing; /* the part of `charged` that the passes which share max_runs have asked for */
 	enum shrink_stage stage; /* of the present pass */
-	unsigned misses; /* its candidates since the last one that was accepted */
-	uint64_t pass_limit; /* the present pass may make runs until `charged` reaches this */
-	uint64_t late_limit; /* it may do so even after the time limit, until `charged` reaches this */
-	bool met_limit;      /* max_runs or the time limit has stopped a pass */
-	bool was_late;       /* it was the time limit */
-	bool ignores_budget; /* only a signal, an error or the deadline prevents a run */
+	unsigned misses;         /* its candidates since the last one that was accepted */
+	uint64_t pass_limit;     /* the present pass may make runs until `charged` reaches this */
+	uint64_t late_limit;     /* it may do so even after the time limit, until `charged` reaches this */
+	bool met_limit;          /* max_runs or the time limit has stopped a pass */
+	bool was_late;           /* it was the time limit */
+	bool ignores_budget;     /* only a signal, an error or the deadline prevents a run */
 	int64_t started_ms;
 	int signal;
 	struct err e;    /* an error, which ends the shrink */
