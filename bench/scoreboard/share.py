@@ -51,7 +51,8 @@ def main() -> None:
     searching = [run for run in runs if run["searches"]]
     cost = sum(run["cost_us"] for run in runs) / 1e6
     print(f"{len(runs)} runs took {cpu_seconds(runs):.0f} CPU seconds, and cost {cost:.0f} s")
-    print(f"{len(searching)} runs of the search took {100 * cpu_seconds(searching) / cpu_seconds(runs):.0f} % of that time")
+    percent = 100 * cpu_seconds(searching) / cpu_seconds(runs)
+    print(f"{len(searching)} runs of the search took {percent:.0f} % of that time")
     for find in finds:
         causes = ", ".join(cause["kind"] for cause in find["causes"]) or "only its faults"
         print(f"{find.get('run_folder')}: {causes if find['shrunk'] else 'not shrunk'}")

@@ -323,12 +323,16 @@ static const struct plan_entry *only_fault(const struct plan *plan, bool of_rest
 const struct plan_entry *sites_missed(const struct plan *pinned, const struct plan *plan)
 {
 	const struct plan_entry *only = only_fault(pinned, false);
+	const struct fault_site site = only ? site_of(only) : (struct fault_site){};
 
-	if (!only || !site_of(only).text)
+	if (!site.text)
 		return NULL;
-	plan_each(entry, plan)
-		if (plan_mattered(entry) && site_of(entry).text && is_same_site(site_of(only), site_of(entry)))
+	plan_each(entry, plan) {
+		const struct fault_site other = site_of(entry);
+
+		if (plan_mattered(entry) && other.text && is_same_site(site, other))
 			return NULL;
+	}
 	return only;
 }
 

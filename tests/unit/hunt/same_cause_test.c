@@ -493,7 +493,8 @@ static struct find *pin_of(const struct side *side)
 	pin->pinned = recorded_failure_load(failure);
 	pin->pinned_tests = json_incref(json_object_get(failure, RECORDED_OTHER_TESTS));
 	pin->pinned_switches = json_pack("[{s:s,s:i}]", "source", "a.c", "offset", side->switch_offset);
-	pin->refused = side->refuses_later; /* the later run has the index 0 */
+	if (side->refuses_later)
+		map_increment(&pin->refused, 1); /* the later run has the index 0 */
 	json_decref(failure);
 	return pin;
 }
