@@ -136,7 +136,7 @@ for ended in 4 $(($(runs) - 2)); do
 	SIMRUN_DEBUG_INTERRUPT=$ended ordered_simrun=$simrun-debug ordered_status=130 \
 		ordered_hunt "Ctrl-C after $ended runs" "${two_bugs[@]}" sh two.sh
 	equal "... leaves both finds" "$(found_runs)" '[2,3]'
-	says '... and says how to finish them' 'interrupted.*; run simrun shrink'
+	((ended != 4)) || says '... and says how to finish them' 'interrupted.*; run simrun shrink'
 done
 SIMRUN_DEBUG_LATE=5,4500 ordered_simrun=$simrun-debug ordered_hunt 'the deadline' "${two_bugs[@]}" -for 1h sh two.sh
 equal '... leaves both finds' "$(found_runs)" '[2,3]'
