@@ -43,6 +43,7 @@ class KnownBug:
     only: list[str] = field(default_factory=list)
     without: list[str] = field(default_factory=list)
     explanation: str = ""
+    needs_posix: bool = False
 
     def __post_init__(self) -> None:
         if self.label not in LABELS:

@@ -70,6 +70,7 @@ class Row:
     sweeps: dict[str, list[str]] = field(default_factory=SWEEPS["consensus"].copy)
     hunt: list[str] = field(default_factory=list)  # options that its hunts need, but not its aim
     library: Library | None = None
+    posix_bugs: list[str] = field(default_factory=list)  # those of its bugs that no real file system shows
     only_aimed: bool = False  # it is not searched
     exact_aim: bool = False  # of a control: the aim has an effect, and no run is inconclusive
 
@@ -81,6 +82,11 @@ class Row:
     def has_one_bug(self) -> bool:
         """Whether the system has no other bug, so that its hunt needs no shrinking to tell which one it has found."""
         return self.is_mutant or self.family == "last"
+
+    @property
+    def needs_posix(self) -> bool:
+        """Whether its hunts get -disk posix. A store's mutants and the reserved libraries were chosen with that."""
+        return bool(self.posix_bugs) or self.family == "mutants of store" or (self.family == "pool" and self.reserved)
 
     @property
     def spare(self) -> float:
@@ -252,6 +258,7 @@ def last_rows() -> Iterator[Row]:
         for name, keys in bugs.items():
             cause, options = Cause(keys.get("failure", "")), shlex.split(keys.get("options", ""))
             row = Row(name, "last", cause, source, options, keys.get("aim", ""), seeds=3, runs=10**4)
+            row.posix_bugs = [name] if keys.get("needs_posix") or "-disk posix" in row.aim else []
             yield replace(row, cap=keys.get("cap", 60), reserved=keys.get("reserved", False))
         if all("options" in keys for keys in bugs.values()):
             yield control(f"{next(iter(bugs)).partition('-')[0]}-correct", source, [])
@@ -265,6 +272,7 @@ def library_rows(usual: bool) -> Iterator[Row]:
             row = Row(
                 library.folder.name, family, Cause(NO_SYMPTOM), source, library=library, reserved=library.reserved
             )
+            row.posix_bugs = [name for name, bug in library.bugs.items() if bug.needs_posix]
             options = [*library.options(library.version, {} if usual else None), *shlex.split(library.hunt)]
             yield replace(row, options=options, sweeps=sweeps, seeds=2, cap=45, runs=10**6, revision=library.revision)
             for name, bug in library.bugs.items():

@@ -50,6 +50,9 @@ DEBUG_PREFIX = "SIMRUN_DEBUG_"
 TARGET_SEEDS = 3
 METERED = str(ROOT / "build/simrun-metered")
 EPOCH = "2027-01-01"
+# The help of a build up to 0.9.0 has this text. Its hunts cannot mix the real file systems.
+POSIX_BY_DEFAULT = b"default: posix in most runs"
+SHARED = "shared"  # as Contender.disk: some column is such a build, so all get one file system
 
 
 @dataclass
@@ -64,6 +67,16 @@ class Contender:
     labels: dict[tuple[str, int], list[str]] = field(default_factory=dict)  # of the finds, by library and seed
     costs: dict[tuple[str, int], Cost] = field(default_factory=dict)  # of the searches, by row and seed
     is_metered: bool = False
+    disk: str = ""  # the value of --disk, or SHARED
+
+
+def disk_options(row: Row, who: Contender) -> list[str]:
+    """Returns the -disk of a hunt, unless the row or the column has its own. Stock controls would fail on posix."""
+    if who.disk == SHARED:
+        disk = "ext4" if row.family == "controls" else "posix"
+    else:
+        disk = who.disk or ("posix" if row.needs_posix else "default")
+    return [] if disk == "default" or "-disk" in [*row.options, *row.hunt, *who.options] else ["-disk", disk]
 
 
 def search_options(row: Row, who: Contender, seed: int) -> list[str]:
@@ -75,7 +88,8 @@ def search_options(row: Row, who: Contender, seed: int) -> list[str]:
     if isinstance(row.source, flaky.Row):
         return ["-seed", str(seed), *shrink]
     budget = ["-for", f"{math.ceil(row.cap)}s"] if who.is_metered and row.family != "controls" else []
-    return ["hunt", "-seed", str(seed), "-runs", str(row.runs), *date, *budget, *row.hunt, *shrink]
+    disk = disk_options(row, who)
+    return ["hunt", "-seed", str(seed), "-runs", str(row.runs), *date, *budget, *row.hunt, *shrink, *disk]
 
 
 def measure(row: Row, who: Contender, seed: int, path: Path) -> tuple[Cost, Parts]:
@@ -212,6 +226,15 @@ def metered_lines(rows: list[Row], contenders: list[Contender]) -> Iterator[str]
                 yield f"  may not repeat, because a run reached a wall-clock limit: {name} {seed}, {who.label}"
 
 
+def parts_by_disk(title: str, rows: list[Row]) -> Iterator[tuple[str, list[str]]]:
+    """Yields a title and the names of its bugs: first those that real file systems show, and then the others."""
+    posix = [name for row in rows for name in row.posix_bugs]
+    real = [name for row in rows for name in row.bug_names if name not in posix]
+    for own_title, names in ((title, real), (f"{title}, only with -disk posix", posix)):
+        if names:
+            yield own_title, names
+
+
 def print_table(rows: list[Row], contenders: list[Contender], base: Contender, args: argparse.Namespace) -> None:
     columns = [who.column for who in contenders]
     unit = "cost" if base.is_metered else "CPU time"
@@ -219,16 +242,16 @@ def print_table(rows: list[Row], contenders: list[Contender], base: Contender, a
     for title, members, is_sum in sections(rows):
         if not members:
             continue
-        names = [name for row in members for name in row.bug_names]
         has_only_totals = is_sum or any(row.library and row.reserved for row in members)
         brief = has_only_totals or args.brief
-        searches = [] if brief else scores.row_lines(names, columns)
-        summary = list(scores.summary_lines(names, columns, base.column, unit))
-        if base.is_metered:
-            summary += metered_lines(members, contenders)
-        if not has_only_totals and members[0].family != "controls":
-            summary += scores.later_lines(names, {who.label: who.column for who in contenders})
-        print(title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
+        for own_title, names in parts_by_disk(title, members):
+            searches = [] if brief else scores.row_lines(names, columns)
+            summary = list(scores.summary_lines(names, columns, base.column, unit))
+            if base.is_metered:
+                summary += metered_lines([row for row in members if set(row.bug_names) & set(names)], contenders)
+            if not has_only_totals and members[0].family != "controls":
+                summary += scores.later_lines(names, {who.label: who.column for who in contenders})
+            print(own_title, *searches, *summary, *scores.part_lines(names, columns), sep="\n")
         if members[0].library:
             print(table_of_finds(members, contenders))
 
@@ -252,6 +275,7 @@ def parse_arguments(words: list[str] | None = None) -> argparse.Namespace:
     add("--base", metavar="LABEL", help="ratios are to this column, not to the first")
     add("--brief", action="store_true", help="print no line for each search")
     add("--unexplained", action="store_true", help="do not shrink, and stop at the first run with the symptom")
+    add("--disk", choices=["default", "ext4", "xfs", "btrfs", "posix"], help="the file system of every hunt")
     add("--again", action="store_true", help="ignore stored results")
     add("--table", action="store_true", help="only print the stored results")
     add("--list", action="store_true", help="only print the rows")
@@ -279,6 +303,9 @@ def read_contenders(args: argparse.Namespace) -> list[Contender]:
     first = hunts[0]
     if other := next((who for who in hunts if who.is_metered != first.is_metered), None):
         raise SystemExit(f"only one of {first.label} and {other.label} has the meter; build the other with metered.sh")
+    has_old_default = any(POSIX_BY_DEFAULT in who.binary for who in hunts)
+    for who in hunts:
+        who.disk = args.disk or (SHARED if has_old_default else "")
     beside = args.beside or (["plain", "dense"] if args.family == ["last"] else [])
     return hunts + [
         Contender(name, first.binary, first.digest, name, [], [], is_metered=first.is_metered) for name in beside

@@ -18,7 +18,7 @@ from bench.scoreboard.fit import CAPS, fit  # noqa: E402
 from bench.scoreboard.libraries import KnownBug, Library, cut_short  # noqa: E402
 from bench.scoreboard.parts import Share, read_parts  # noqa: E402
 from bench.scoreboard.rows import FAMILIES, LIBRARIES, MUTANTS, Row, quick_rows, read_rows  # noqa: E402
-from bench.scoreboard.run import sections  # noqa: E402
+from bench.scoreboard.run import SHARED, Contender, disk_options, parts_by_disk, sections  # noqa: E402
 from bench.scoreboard.scores import Score, later_lines, part_lines, ratio, score_bug, score_control, summary_lines  # noqa: E402
 
 
@@ -264,9 +264,28 @@ def board():
     yield "and half of the pool's libraries", 2 * sum(pool), len(pool)
 
 
+def disks():
+    rows = {row.name: row for row in read_rows(everything=True)}
+    chosen = [rows[name] for name in ("unqlite", "nebari", "nutsdb", "raftlet-correct")]
+    for title, disk, expected in (
+        ("only a row with a bug that needs posix gets it", "", ["", "posix", "", ""]),
+        ("beside an old release, all builds get one file system", SHARED, ["posix", "posix", "", "ext4"]),
+        ("--disk leaves a row its own", "xfs", ["xfs", "xfs", "", "xfs"]),
+        ("--disk default adds nothing", "default", [""] * 4),
+    ):
+        who = Contender("", b"", "", "hunt", [], [], disk=disk)
+        yield title, ["".join(disk_options(row, who)[1:]) for row in chosen], expected
+    parts = list(parts_by_disk("last", [rows["raftlet-vote"], rows["raftlet-truncation"]]))
+    yield (
+        "the bugs that need posix are counted apart",
+        parts,
+        [("last", ["raftlet-vote"]), ("last, only with -disk posix", ["raftlet-truncation"])],
+    )
+
+
 with tempfile.TemporaryDirectory() as directory:
     tests = [*arithmetic(), *intervals(), *parts(), *causes(), *finds(Path(directory)), *libraries(), *board()]
-    tests += [*controls(Path(directory)), *page(), *later_bugs(), *prices()]
+    tests += [*controls(Path(directory)), *page(), *later_bugs(), *prices(), *disks()]
 for number, (title, got, expected) in enumerate(tests, 1):
     print(f"ok {number} - {title}" if got == expected else f"not ok {number} - {title}\n# {got}, not {expected}")
 print(f"1..{len(tests)}")
