@@ -348,7 +348,7 @@ json_t *result_json(const struct run_config *cfg, uint64_t seed, const struct ru
 	json_object_set_new(j, "sched", json_string(sched_policy_name(sched_policy_for(cfg->sched, seed))));
 	json_object_set_new(j, "epoch_s", json_integer(cfg->epoch_s));
 	json_object_set_new(j, "vary", values_of(cfg));
-	json_object_set_new(j, "age", values_of_age(cfg));
+	json_object_set_new(j, "age", values_of_doses(cfg));
 	if (r->cls == CLASS_LIMIT)
 		json_object_set_new(j, "limit", json_string(limit_name(r->limit)));
 	if (*r->node)

@@ -37,7 +37,7 @@ void tally_add(struct tally *t, const struct trial *trial)
 {
 	json_t *values = json_incref(json_object_get(trial->members, "vary")) ?: values_of(&trial->cfg);
 
-	values = values ?: values_of_age(&trial->cfg);
+	values = values ?: values_of_doses(&trial->cfg);
 	t->stopped += excuse_of(trial) == EXCUSE_STOP;
 	t->idle += trial->res.cls == CLASS_TIMEOUT && trial->res.timed_out_idle;
 	t->warned += excuse_of(trial) == EXCUSE_WARNING;

@@ -13,9 +13,6 @@ static const int64_t longest_cheap_age_ns = 24 * 3600 * NS_PER_S;
 
 enum {
 	TRIES_PER_TARGET = 4, /* the fill ends after so many failed writes in a row at each target */
-	/* Under AGE_WHILE_CHEAP, the fill and the idle time end after so many syscalls of the run. */
-	CHEAP_FILL_CALLS = 400000,
-	CHEAP_IDLE_CALLS = 40000,
 	IDLE_STEP_DIVISOR = 8, /* the idle time then grows by this fraction between two looks at its cost */
 };
 

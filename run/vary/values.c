@@ -38,15 +38,22 @@ json_t *values_unusual(const struct run_config *cfg)
 	return collect(cfg, false);
 }
 
-json_t *values_of_age(const struct run_config *cfg)
+json_t *values_of_doses(const struct run_config *cfg)
 {
-	const char *fill = env_get((char *const *)cfg->env_options, FILL_VARIABLE);
-	const char *age = env_get((char *const *)cfg->env_options, AGE_VARIABLE);
+	static const char *const names[] = {DOSE_VARIABLES};
+	json_t *doses = nullptr;
 
-	/* A variable of -vary is handled like any other of those. */
-	if (!fill || !strcmp(fill, "0") || (cfg->scenario && json_object_get(cfg->scenario->vary, FILL_VARIABLE)))
-		return NULL;
-	return json_pack("{s:s, s:s*}", FILL_VARIABLE, fill, AGE_VARIABLE, age);
+	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
+		const char *value = env_get((char *const *)cfg->env_options, names[i]);
+
+		/* A variable of -vary is handled like any other of those. A store idles only after a fill. */
+		if (!value || !strcmp(value, "0") || (cfg->scenario && json_object_get(cfg->scenario->vary, names[i])) ||
+		    (!strcmp(names[i], AGE_VARIABLE) && !json_object_get(doses, FILL_VARIABLE)))
+			continue;
+		doses = doses ?: json_object();
+		json_object_set_new(doses, names[i], json_string(value));
+	}
+	return doses;
 }
 
 static char *assignment(const char *name, const char *value)

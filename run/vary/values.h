@@ -11,8 +11,8 @@ struct run_config;
 /* A new object with all values, or with those that are not the usual ones. NULL if there are none. */
 json_t *values_of(const struct run_config *cfg);
 json_t *values_unusual(const struct run_config *cfg);
-/* Returns a new object with the run's variables that age a store (workload/record.h), or NULL if it has none. */
-json_t *values_of_age(const struct run_config *cfg);
+/* Returns a new object with the run's doses (workload/record.h), or NULL if it has none. A dose of 0 is left out. */
+json_t *values_of_doses(const struct run_config *cfg);
 /* "A=1 B='x y'", printable. The caller frees it. `values` may be NULL. */
 char *values_text(json_t *values);
 char *value_text(const char *name, const json_t *value);

@@ -183,7 +183,7 @@ void find_learn(struct find *find, const struct plan *applied)
 
 static void list_values(struct find_lines *out, const struct trial *t)
 {
-	json_t *unusual = values_unusual(&t->cfg) ?: values_of_age(&t->cfg);
+	json_t *unusual = values_unusual(&t->cfg) ?: values_of_doses(&t->cfg);
 	char *text = values_text(unusual);
 
 	if (unusual)

@@ -8,7 +8,7 @@
 
 static bool has_age(const struct shrinker *s)
 {
-	json_t *age = values_of_age(&s->best.cfg);
+	json_t *age = values_of_doses(&s->best.cfg);
 
 	json_decref(age);
 	return age != NULL;
@@ -55,7 +55,7 @@ void pass_age(struct shrinker *s)
 
 void age_describe(const struct shrinker *s, struct find_lines *out)
 {
-	json_t *age = values_of_age(&s->best.cfg);
+	json_t *age = values_of_doses(&s->best.cfg);
 	char *text = values_text(age);
 
 	if (age && s->needs_age)

@@ -94,7 +94,7 @@ void stored_failures_keep(struct stored_failures *r, const struct trial *t)
 			    json_pack("{s:O*, s:b, s:b, s:I, s:o*}", "switches", t->cfg.switches, "runtime_hooks",
 				      t->cfg.runtime_hooks, "throttle", t->cfg.throttle, "throttle_from_ns",
 				      (json_int_t)t->cfg.throttle_from_ns, "vary", values_of(&t->cfg)));
-	json_object_set_new(json_object_get(record, "run"), "age", values_of_age(&t->cfg));
+	json_object_set_new(json_object_get(record, "run"), "age", values_of_doses(&t->cfg));
 	if (r->h->corpus->tried)
 		json_object_set_new(record, "passes", json_integer(0));
 	if (!t->control)
