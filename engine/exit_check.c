@@ -20,13 +20,9 @@ void exit_check_begin(struct job *job)
 		cfg->exit_answers = (struct exit_answers){};
 	memcpy(cfg->echoed, res->echoed, sizeof cfg->echoed);
 	cfg->shows_early_deaths = false;
-	memcpy(&job->before_exit_check, cfg, sizeof *cfg); /* family_key() hashes the padding too */
+	restart_begin_auxiliary(job);
 	job->had_completed_setup = res->setup != SETUP_OPEN;
 	cfg->zeroed_exit = res->unmeasured_exit;
-	restart_strip_observers(cfg);
-	cfg->gdb = cfg->pcap = nullptr;
-	cfg->files = nullptr;
-	cfg->covers_lines = cfg->stops_at_workload = false;
 	/* The test has ended within the duration. If it now outlasts that, it has noticed the status. */
 	cfg->workload_end = cfg->workload_end ?: WORKLOAD_FINITE;
 }
@@ -40,7 +36,7 @@ bool exit_check_end(struct job *job)
 		verdict_status(res->cls) == STATUS_FAIL || (res->cls == CLASS_SETUP && job->had_completed_setup);
 
 	ENSURE(id);
-	memcpy(cfg, &job->before_exit_check, sizeof *cfg);
+	restart_end_auxiliary(job);
 	if (verdict_by_host(res))
 		return false;
 	exit_answers_add(&cfg->exit_answers, id, fails);

@@ -16,16 +16,16 @@ struct job {
 	json_t *header;      /* the contents of run.json, once the run has ended; may be NULL */
 	char *pcap;          /* what cfg.pcap points to, if there are several runs */
 	struct job *suspect; /* the failure that this run is to confirm; NULL: none */
-	/* While the job makes a run without faults, to learn whether the workload ends: its own configuration. */
-	bool seeks_workload_end;
-	struct run_config own_cfg;
-	/* While the job makes a run with run_config.zeroed_exit: its own configuration. */
-	struct run_config before_exit_check;
-	bool had_completed_setup; /* the run that has asked for it */
-	unsigned exit_checks;     /* the number of such runs so far */
-	/* While the job makes a run with LEFTOVER_CONTROL: its own configuration. */
-	struct run_config before_spin_control;
-	uint64_t until_calls; /* while it makes a run with LEFTOVER_EXAMINE: its own cfg.until_calls */
+	/*
+	 * The configurations that restart_begin_auxiliary() has saved, the job's own first. An exit check can interrupt
+	 * either of the other auxiliary runs, so there can be two.
+	 */
+	struct run_config saved_cfg[2];
+	unsigned nsaved;
+	bool seeks_workload_end;  /* the job makes a run without faults, to learn whether the workload ends */
+	bool had_completed_setup; /* the run that has asked for the present exit check had finished its set-up */
+	unsigned exit_checks;     /* the number of exit checks so far */
+	uint64_t until_calls;     /* while the job makes a run with LEFTOVER_EXAMINE: its own cfg.until_calls */
 
 	struct patience *patience; /* of the command's engine */
 	bool is_aside;
@@ -57,8 +57,13 @@ void job_files_release(struct engine *en, struct job *job);
  */
 bool restart_prepare(struct engine *en, const struct source *source, struct job *job);
 
-/* Removes from a configuration what a run does not need if it only answers a question of the engine. */
-void restart_strip_observers(struct run_config *cfg);
+/*
+ * Saves the job's configuration, and removes its observers and early stops. The job's next attempt is then an
+ * *auxiliary run*, which only answers a question of the engine. The caller makes the changes that ask that question.
+ */
+void restart_begin_auxiliary(struct job *job);
+/* Gives the job the configuration that the latest restart_begin_auxiliary() has saved. */
+void restart_end_auxiliary(struct job *job);
 
 /* ---- exit_check.c ---- */
 

@@ -13,17 +13,13 @@
 
 #include <string.h>
 
-/* Turns the job into a run without faults, and keeps its own configuration. */
+/* Turns the job into the run without faults that shows whether a thread spins anyway. */
 static void begin_control(struct job *job)
 {
 	struct run_config *cfg = &job->trial.cfg;
 
-	memcpy(&job->before_spin_control, cfg, sizeof *cfg); /* family_key() hashes the padding too */
-	restart_strip_observers(cfg);
+	restart_begin_auxiliary(job);
 	cfg->faults = nullptr;
-	cfg->gdb = cfg->pcap = nullptr;
-	cfg->files = nullptr;
-	cfg->covers_lines = cfg->stops_at_workload = false;
 	cfg->ends_at_verdict = cfg->unjudged = true;
 	cfg->leftover_check = LEFTOVER_CONTROL;
 }
@@ -35,7 +31,7 @@ void leftover_check_next(struct job *job)
 	enum leftover_check next = res->next_leftover_check;
 
 	if (cfg->leftover_check == LEFTOVER_CONTROL) {
-		memcpy(cfg, &job->before_spin_control, sizeof *cfg);
+		restart_end_auxiliary(job);
 		next = next == LEFTOVER_CLEARED || verdict_by_host(res) ? LEFTOVER_CLEARED : LEFTOVER_EXAMINE;
 	} else if (next == LEFTOVER_EXAMINE) { /* the attempt has shown all of the test's output */
 		cfg->guest_out = cfg->guest_err = -1;

@@ -8,6 +8,7 @@
  */
 #include "engine/job.h"
 
+#include "base/mem.h"
 #include "report/find/debug_files.h"
 #include "run/config/paths.h"
 #include "run/result.h"
@@ -128,14 +129,27 @@ static void learn_of_workload(struct engine *en, struct trial *t)
 	t->cfg.stops_at_workload = t->cfg.shows_early_deaths = false;
 }
 
-void restart_strip_observers(struct run_config *cfg)
+void restart_begin_auxiliary(struct job *job)
 {
+	struct run_config *cfg = &job->trial.cfg;
+
+	ENSURE(job->nsaved < ARRAY_LEN(job->saved_cfg));
+	memcpy(&job->saved_cfg[job->nsaved++], cfg, sizeof *cfg); /* family_key() hashes the padding too */
 	cfg->snapshot_points = NULL;
 	cfg->until_output = cfg->until_event = NULL;
 	cfg->until_calls = 0;
 	cfg->check_ns = cfg->until_ns = 0;
 	cfg->guest_out = cfg->guest_err = -1;
 	cfg->verbose = cfg->shows_early_deaths = false;
+	cfg->gdb = cfg->pcap = nullptr;
+	cfg->files = nullptr;
+	cfg->covers_lines = cfg->stops_at_workload = false;
+}
+
+void restart_end_auxiliary(struct job *job)
+{
+	ENSURE(job->nsaved);
+	memcpy(&job->trial.cfg, &job->saved_cfg[--job->nsaved], sizeof job->trial.cfg);
 }
 
 /*
@@ -151,14 +165,13 @@ static void seek_workload_end(const struct engine *en, struct job *job)
 	cfg->workload_end = en->workload_end;
 	if (cfg->workload_end != WORKLOAD_END_UNKNOWN)
 		return;
-	memcpy(&job->own_cfg, cfg, sizeof *cfg); /* family_key() hashes the padding too */
+	restart_begin_auxiliary(job);
 	job->seeks_workload_end = true;
 	cfg->workload_end = WORKLOAD_ENDLESS;
 	cfg->seed = 1;
 	cfg->env = cfg->test ? cfg->env : en->o->cfg.env;
 	cfg->faults = NULL;
 	cfg->switches = NULL;
-	restart_strip_observers(cfg);
 }
 
 /*
@@ -172,7 +185,7 @@ static bool learn_workload_end(struct engine *en, struct job *job)
 
 	if (has_answer)
 		en->workload_end = res->cls == CLASS_PASS && !res->horizon ? WORKLOAD_FINITE : WORKLOAD_ENDLESS;
-	memcpy(&job->trial.cfg, &job->own_cfg, sizeof job->own_cfg);
+	restart_end_auxiliary(job);
 	job->trial.cfg.workload_end = en->workload_end;
 	job->seeks_workload_end = false;
 	return has_answer;
