@@ -2,9 +2,9 @@
 
 #include "base/array.h"
 #include "base/mem.h"
+#include "protocol/dialogue.h"
 #include "search/hunt/messages/words.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -182,10 +182,7 @@ void classes_add(struct message_classes *all, const struct observed *first, cons
 /* Returns whether a trigger with the expression `words` would not show which operation it is aimed at. */
 static bool lacks_name(const char *words, const struct request_operation *op)
 {
-	char verb[sizeof op->name];
-
-	snprintf(verb, sizeof verb, "%.*s", (int)strcspn(op->name, " "), op->name);
-	return op->transaction == TRANSACTION_COMMITS || !strcasestr(words, verb);
+	return op->transaction == TRANSACTION_COMMITS || !strcasestr(words, operation_verb(op).text);
 }
 
 void message_set_trigger(const struct buf *log, const struct sent_message *m, const char *words,

@@ -142,6 +142,34 @@ static void test_commit_is_named_by_its_writes(void **state)
 	assert_int_not_equal(execute(&d, "commit", false).key, first.key);
 }
 
+/* Passes one write through a decoder and a dialogue, and returns its operation. */
+static struct request_operation converse(struct decoder *r, struct dialogue *d, unsigned side, const char *text)
+{
+	struct buf shown = {};
+	const struct decoded_write *w = decoder_feed(r, side, text, strlen(text), &shown);
+	struct request_operation op = w->operation;
+
+	dialogue_follow(d, side, &w->records, &op);
+	buf_clear(&shown);
+	return op;
+}
+
+static void test_pipelined_reply_is_named_by_its_own_request(void **state)
+{
+	static const char set[] = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n", get[] = "*2\r\n$3\r\nGET\r\n$1\r\nk\r\n";
+	struct decoder r = {};
+	struct dialogue d = {};
+
+	converse(&r, &d, 0, set);
+	converse(&r, &d, 0, get);
+	assert_string_equal(converse(&r, &d, 1, "+OK\r\n").name, "SET");
+	assert_string_equal(converse(&r, &d, 1, "$1\r\nv\r\n").name, "GET");
+	converse(&r, &d, 0, set);
+	converse(&r, &d, 0, get);
+	assert_string_equal(converse(&r, &d, 1, "+OK\r\n$1\r\nv\r\n").name, "SET");
+	decoder_clear(&r);
+}
+
 static void test_body_in_its_own_write(void **state)
 {
 	struct decoder r = {0};
@@ -161,6 +189,7 @@ int main(void)
 		cmocka_unit_test(test_single_writes),
 		cmocka_unit_test(test_prepared_statements),
 		cmocka_unit_test(test_commit_is_named_by_its_writes),
+		cmocka_unit_test(test_pipelined_reply_is_named_by_its_own_request),
 		cmocka_unit_test(test_body_in_its_own_write),
 	};
 
