@@ -66,8 +66,8 @@ void request_cell_count(struct request_cell *cell, uint64_t run, bool passed);
  */
 void requests_untested_writes(const struct request_table *t, struct strvec *out);
 /*
- * Appends which share of the possible faults at writes some run has passed, such as "12 of 40 faults at 5 writes were
- * tested (30%)". Appends nothing if no write can get a fault.
+ * Appends which share of the possible faults at writes some run has passed, such as "12 of 40 faults at 5 write
+ * requests were tested (30%)". Appends nothing if no write can get a fault.
  */
 void requests_text_share(const struct request_table *t, struct buf *out);
 /* Names the links whose writes simrun cannot recognise. Appends one printable line without its newline, or nothing. */

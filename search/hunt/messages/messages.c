@@ -372,11 +372,12 @@ static unsigned work(void *self, const struct recipe *t)
 {
 	const struct mover *mv = self;
 	const struct hunt_context *h = mv->h;
-	const struct coverage c = coverage_of(mv);
 	const bool has_proxy = mv->has_tiers && h->has_history && !h->profile.dependencies;
+	struct coverage c;
 
 	if (!t->lead && t->number % TOUR_PERIOD == 0 && tour_next_cell(mv, &(size_t){}, &(enum move){}))
 		return WORK_SCHEDULED;
+	c = coverage_of(mv);
 	if (!c.pairs || (!c.untried_pairs && h->focus && h->focus->at_sites))
 		return WORK_NONE;
 	if (h->focus && focus_is_on_messages(h->focus))

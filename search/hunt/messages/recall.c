@@ -6,10 +6,13 @@
 
 enum fact { TRIES, HIT, GROUP_HIT, STAYS_ALONE, REVEALS, SPENT, TIMEOUT, RETRY };
 
+/* Stored corpora have this number in their keys, so it must not follow the number of moves. */
+static const enum move whole_class = (enum move)25;
+
 /*
  * Returns the key under which the corpus stores a fact, such as the number of tries, about the fault `move`. `id`
- * identifies a class of messages, or a sender and receiver. With MOVES, the fact is about the class and no single
- * fault.
+ * identifies a class of messages, or a sender and receiver. With `whole_class`, the fact is about the class and no
+ * single fault.
  */
 static uint64_t key_of(uint64_t id, enum move move, enum fact fact)
 {
@@ -44,8 +47,8 @@ void recall_classes(struct mover *mv)
 		struct message_class *cls = &mv->classes.v[mv->recalled];
 		struct route *route = &mv->classes.routes[cls->route];
 
-		cls->timeout_ns = (int64_t)corpus_recall(c, key_of(cls->id, MOVES, TIMEOUT));
-		cls->retry_ns = (int64_t)corpus_recall(c, key_of(cls->id, MOVES, RETRY));
+		cls->timeout_ns = (int64_t)corpus_recall(c, key_of(cls->id, whole_class, TIMEOUT));
+		cls->retry_ns = (int64_t)corpus_recall(c, key_of(cls->id, whole_class, RETRY));
 		route->timeout_ns = route->timeout_ns ?: cls->timeout_ns;
 		for (enum move move = 0; move < MOVES; move++) {
 			recall_move(c, cls, move);
@@ -65,7 +68,7 @@ void recall_note(const struct mover *mv, const struct message_class *cls, enum m
 	corpus_note(c, key_of(cls->id, move, GROUP_HIT), cls->group_hits >> move & 1);
 	corpus_note(c, key_of(cls->id, move, STAYS_ALONE), cls->stays_alone >> move & 1);
 	corpus_note(c, key_of(cls->id, move, REVEALS), cls->reveals >> move & 1);
-	corpus_note(c, key_of(cls->id, MOVES, TIMEOUT), (uint64_t)cls->timeout_ns);
-	corpus_note(c, key_of(cls->id, MOVES, RETRY), (uint64_t)cls->retry_ns);
+	corpus_note(c, key_of(cls->id, whole_class, TIMEOUT), (uint64_t)cls->timeout_ns);
+	corpus_note(c, key_of(cls->id, whole_class, RETRY), (uint64_t)cls->retry_ns);
 	corpus_note(c, key_of(route->id, move, SPENT), (uint64_t)MAX(route->spent[move], 0.0));
 }
