@@ -3,7 +3,6 @@
 #include "base/mem.h"
 #include "base/printable.h"
 #include "masking/masked_stream.h"
-#include "report/page/page_find.h"
 #include "report/page/perfetto.h"
 #include "report/page/run_page.h"
 #include "run/exit_codes.h"
@@ -21,10 +20,8 @@ static long write_page(FILE *out, int dir, const char *path, struct err *e)
 	struct buf page = {0};
 	long rc = run_page_build(&page, dir, path, -1, e);
 
-	if (rc >= 0) {
-		page_find_keep(dir, &page);
+	if (rc >= 0)
 		fwrite(page.data, 1, page.len, out);
-	}
 	buf_clear(&page);
 	return rc;
 }
@@ -52,28 +49,25 @@ static int convert(const struct export_command *cmd, int dir, const char *path, 
 
 static int export_to_file(const struct export_command *cmd, int dir, const char *path, const char *name, struct err *e)
 {
-	/*
-	 * A run directory may come from elsewhere, so a link in it is replaced and not followed. Its old page stays
-	 * until the end, because the new one takes the words of the find from it.
-	 */
-	char *written = cmd->output ? xstrdup(name) : xasprintf("%s.new", name);
+	bool is_stdout = !strcmp(name, "-");
 	FILE *out;
-	int rc;
 
+	/* A run directory may come from elsewhere, so a link in it is replaced and not followed. */
 	if (!cmd->output)
-		unlink(written);
-	out = masked_fopen(written, cmd->output ? "we" : "wxe", cmd->html ? MASK_MARKUP : MASK_JSON);
-	rc = out ? convert(cmd, dir, path, out, name, e) : err_set(e, errno, "cannot write '%s'", name);
-	if (!cmd->output && rc == 0 && rename(written, name) < 0)
-		rc = err_set(e, errno, "cannot write '%s'", name);
-	if (!cmd->output && rc < 0)
-		unlink(written);
-	free(written);
-	if (rc == 0 && strcmp(name, "-") != 0) {
+		unlink(name);
+	out = masked_fopen(name, cmd->output ? "we" : "wxe", cmd->html ? MASK_MARKUP : MASK_JSON);
+	if (!out)
+		return err_set(e, errno, "cannot write '%s'", name);
+	if (convert(cmd, dir, path, out, name, e) < 0) {
+		if (!cmd->output)
+			unlink(name);
+		return -1;
+	}
+	if (!is_stdout) {
 		printable_put(stdout, name);
 		putchar('\n');
 	}
-	return rc;
+	return 0;
 }
 
 int export_run(const struct export_command *cmd, const char *path)

@@ -6,8 +6,12 @@
 #include "report/render/markup.h"
 #include "store/rundir/pages.h"
 
-#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+#define FIND_TEXT_NAME "find.txt"
+
+enum { FIND_TEXT_MAX = 16 << 20 };
 
 /* These are in run_page.html. Guests' text cannot imitate them, because a page escapes each '<' of it. */
 static const char begin_mark[] = "<pre id=\"find-text\">", end_mark[] = "</pre>";
@@ -24,24 +28,35 @@ static const char *part_of(const struct buf *page, size_t *n)
 	return strncmp(text + *n, end_mark, strlen(end_mark)) ? nullptr : text;
 }
 
-/* Replaces the page's part by `n` bytes of escaped text, and masks that. Returns false if the page has no such part. */
-static bool replace_part(struct buf *page, const char *text, size_t n)
+/* Reads the stored text, and returns whether there is any. A run directory may come from elsewhere, so no link is
+ * followed. */
+static bool read_text(int dir, struct buf *out)
+{
+	const int fd = openat(dir, FIND_TEXT_NAME, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+	const bool has_text = fd >= 0 && !whole_file_read_fd(fd, out, FIND_TEXT_MAX) && out->len;
+
+	if (fd >= 0)
+		close(fd);
+	return has_text;
+}
+
+bool page_find_insert(int dir, struct buf *page)
 {
 	size_t old_n;
 	const char *old = part_of(page, &old_n);
-	struct buf part = {}, changed = {};
+	struct buf text = {}, changed = {};
+	const bool has_text = old && read_text(dir, &text);
 
-	if (!old)
-		return false;
-	buf_add(&part, text, n);
-	masking_apply(&part, MASK_MARKUP);
-	buf_add(&changed, page->data, (size_t)(old - page->data));
-	buf_add(&changed, part.data, part.len);
-	buf_add(&changed, old + old_n, page->len - old_n - (size_t)(old - page->data));
-	buf_clear(&part);
-	buf_clear(page);
-	*page = changed;
-	return true;
+	if (has_text) {
+		masking_apply(&text, MASK_TEXT);
+		buf_add(&changed, page->data, (size_t)(old - page->data));
+		markup_add(&changed, text.data, text.len);
+		buf_add(&changed, old + old_n, page->len - old_n - (size_t)(old - page->data));
+		buf_clear(page);
+		*page = changed;
+	}
+	buf_clear(&text);
+	return has_text;
 }
 
 /* Appends one line of a find to the text, with its label on a row of its own. The page's log has the timeline. */
@@ -58,29 +73,19 @@ static void add_line(void *text, const struct find_line *line, const char *label
 
 void page_find_write(const char *dir, const struct find_lines *lines)
 {
-	char *path = dir ? xasprintf("%s/" RUN_PAGE_NAME, dir) : nullptr;
-	struct buf text = {}, escaped = {}, page = {};
+	const int fd = dir ? open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+	struct buf text = {}, page = {};
 
+	if (fd < 0)
+		return;
 	find_lines_each(lines, add_line, &text);
-	if (path && text.len && !whole_file_read(AT_FDCWD, path, &page, SIZE_MAX)) {
-		masking_apply(&text, MASK_TEXT);
-		markup_add(&escaped, text.data, text.len);
-		if (replace_part(&page, escaped.data, escaped.len))
-			whole_file_replace(AT_FDCWD, path, page.data, page.len);
-	}
+	masking_apply(&text, MASK_TEXT);
+	/* The page is not built anew. That is slow for a long run, and would lose the output of a run without a trace.
+	 */
+	if (text.len && !whole_file_replace(fd, FIND_TEXT_NAME, text.data, text.len) &&
+	    !whole_file_read(fd, RUN_PAGE_NAME, &page, SIZE_MAX) && page_find_insert(fd, &page))
+		whole_file_replace(fd, RUN_PAGE_NAME, page.data, page.len);
 	buf_clear(&text);
-	buf_clear(&escaped);
 	buf_clear(&page);
-	free(path);
-}
-
-void page_find_keep(int dir, struct buf *page)
-{
-	struct buf old = {};
-	const char *text;
-	size_t n;
-
-	if (!whole_file_read(dir, RUN_PAGE_NAME, &old, SIZE_MAX) && (text = part_of(&old, &n)) && n)
-		replace_part(page, text, n);
-	buf_clear(&old);
+	close(fd);
 }

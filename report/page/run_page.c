@@ -359,6 +359,7 @@ long run_page_build(struct buf *out, int dir, const char *path, int output_fd, s
 		if (!p.run.has_trace)
 			spool_each(output_fd, UINT64_MAX, take_spool_line, &p);
 		add_page(out, &p, dir, path);
+		page_find_insert(dir, out);
 		masking_apply(out,
 			      MASK_MARKUP); /* a merge copies the page on a machine that may not know the secrets */
 		rc = p.run.malformed;
@@ -374,8 +375,6 @@ int run_page_replace(int dir, const char *path, struct err *e)
 	struct buf page = {0};
 	int rc = run_page_build(&page, dir, path, -1, e) < 0 ? -1 : 0;
 
-	if (!rc)
-		page_find_keep(dir, &page);
 	if (!rc && whole_file_replace(dir, RUN_PAGE_NAME, page.data, page.len))
 		rc = err_set(e, errno, "cannot write " RUN_PAGE_NAME);
 	buf_clear(&page);

@@ -12,8 +12,7 @@
  * taken from the spool `output_fd`, unless that is -1. Returns the number of malformed lines, or -1 with *e.
  */
 long run_page_build(struct buf *out, int dir, const char *path, int output_fd, struct err *e);
-/* Builds the run directory's page again, and atomically replaces the old one, whose find it keeps. Returns 0, or -1
- * with *e. */
+/* Builds the run directory's page again, and atomically replaces the old one. Returns 0, or -1 with *e. */
 int run_page_replace(int dir, const char *path, struct err *e);
 /*
  * Stores the conversation of `res` in the run directory `path`, which the user knows as `name`, and updates its page.
