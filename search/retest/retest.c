@@ -1,8 +1,10 @@
 #include "search/retest/retest.h"
 
 #include "base/mem.h"
+#include "base/tmpdir.h"
 #include "judge/giving_up.h"
 #include "report/text/status_line.h"
+#include "report/text/unusual_output.h"
 #include "run/behaviour.h"
 #include "run/host_files/epoch.h"
 #include "run/result.h"
@@ -94,6 +96,8 @@ static void note_first_runs(struct retest *r, struct trial *t)
 		result_copy(&r->stored, &t->res);
 	else
 		plan_copy(&r->around.profile, trial_applied(t));
+	if (t->run - 1 == NEIGHBOUR_PROFILE && t->res.cls == CLASS_PASS)
+		r->usual_output = usual_output_of(t->cfg.output_fd);
 	if (!verdict_by_host(&t->res)) { /* where the wall-clock limit ends a run depends on the host */
 		r->around.length_ns = MAX(r->around.length_ns, t->res.virtual_ns);
 		r->around.calls = MAX(r->around.calls, t->res.calls);
@@ -250,6 +254,8 @@ static enum source_answer next(void *ctx, uint64_t number, struct trial *t)
 	t->confirm = true;
 	t->cfg.brief_stacks = false;                  /* the report shows these runs, and not their repetitions */
 	t->cfg.observe |= number == NEIGHBOUR_STORED; /* shows where start-up ends */
+	if (number == NEIGHBOUR_PROFILE)              /* a failure's timeline leaves out what this run prints too */
+		t->cfg.output_fd = unnamed_file(&(struct err){});
 	return SOURCE_TRIAL;
 }
 
@@ -291,6 +297,8 @@ static int configure(struct retest *r)
 	r->close.ignores_gaps = true; /* the engine's tally has them */
 	o->max_failures = r->options->max_failures;
 	migrate_for_retest(&o->cfg, o->bounds);
+	/* The stored run may have been cleared of a leak or a spin, but today's code has not. */
+	o->cfg.leftover_check = LEFTOVER_WATCH;
 	run_options_override(o, r->options);
 	own_syncs_keep(&r->subject.rec.causes, &r->subject.plan);
 	if (r->drops_no_switch)
@@ -425,6 +433,7 @@ void retest_clear(struct retest *r)
 	plan_clear(&r->around.profile);
 	fault_config_clear(&r->around.bounds.faults);
 	json_decref(r->objects);
+	json_decref(r->usual_output);
 	json_decref(r->avoiding);
 	json_decref(r->met_remedy);
 	pinned_test_clear(&r->test);

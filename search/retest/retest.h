@@ -76,6 +76,7 @@ struct retest {
 	struct buf gaps;          /* the list of the retest's gaps */
 	gap_set accepted_gaps;    /* the kinds among them that -accept names */
 	struct run_result stored; /* the result of the stored plan with today's code */
+	json_t *usual_output;     /* usual_output_of() the run without faults; NULL: no such run has passed */
 	struct groups groups;
 	struct retest_failure *failures; /* one for each group */
 	struct retest_listed *listed;    /* the failures that are only listed */

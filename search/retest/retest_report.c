@@ -34,9 +34,11 @@ static void add_counts(const struct retest *r, struct console_text *out)
 }
 
 /* Adds the faults, the output and the next steps of a failed run, indented one level deeper than in a hunt. */
-static void add_body(const struct failure_group *group, const struct retest_failure *f, struct console_text *out)
+static void add_body(const struct retest *r, const struct retest_failure *f, struct console_text *out)
 {
 	enum { DEEPER = 2 };
+	const struct find_record record = {
+		.failure = r->groups.v[f - r->failures].failure, .dir = f->dir, .usual_output = r->usual_output};
 	const size_t first = out->n;
 	struct find_lines lines = {0};
 	struct plan plan;
@@ -44,7 +46,7 @@ static void add_body(const struct failure_group *group, const struct retest_fail
 	plan_from_result(&plan, &f->res.plan);
 	find_say_injected(&lines, &plan, failure_time(&f->res), NULL);
 	plan_clear(&plan);
-	find_record_lines(&(struct find_record){.failure = group->failure, .dir = f->dir}, false, &lines);
+	find_record_lines(&record, false, &lines);
 	page_find_write(f->dir, &lines);
 	find_lines_show(&lines, out);
 	find_lines_clear(&lines);
@@ -79,7 +81,7 @@ static void add_failure(const struct retest *r, const struct retest_failure *f, 
 		console_add(out, FORM(.indent = 4), "the same runs also fail with: %s", f->also.v[i]);
 	find_lines_show(&f->cause, out);
 	if (!f->is_accepted || f->counts)
-		add_body(group, f, out);
+		add_body(r, f, out);
 	if (f->dir)
 		console_add(out, FORM(.indent = 4), "%s %s", f->counts ? "run folder:" : "kept as", f->dir);
 }

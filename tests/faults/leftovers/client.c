@@ -9,6 +9,7 @@
  *   reaps           closes its broken connections every two minutes
  *   leaks           never closes one
  *   leaks-briefly   likewise, and exits after 30 s
+ *   probes          likewise, and first leaves a connection open with which it has checked that the server is ready
  */
 #include <arpa/inet.h>
 #include <stdbool.h>
@@ -66,6 +67,12 @@ int main(int argc, char **argv)
 	address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
 	if (strstr(mode, "server"))
 		return serve();
+	if (is("probes")) {
+		const int probe = dial();
+
+		if (shutdown(probe, SHUT_WR) || read(probe, &byte, 1))
+			return 1;
+	}
 	for (int round = 1; !is("leaks-briefly") || round < BRIEF_S; round++) {
 		sleep(1);
 		if (fd < 0 && (fd = dial()) < 0)

@@ -4,6 +4,8 @@
  *   closes     closes the connection
  *   spins      keeps the connection in its poll() for ever
  *   times-out  does that for 20 s
+ *   rebuilds   closes it, and then works off a queue of tasks, with a poll() that does not wait after each
+ *   loops      closes it, and never again waits in poll()
  *   polls      closes it; but this server never waits in poll(), once it has had a client
  */
 #include <arpa/inet.h>
@@ -13,7 +15,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { PORT = 8000, TIMEOUT_S = 20 };
+enum { PORT = 8000, TIMEOUT_S = 20, TASKS = 40000 };
 
 int main(int argc, char **argv)
 {
@@ -44,6 +46,9 @@ int main(int argc, char **argv)
 		}
 		close(fds[1].fd);
 		fds[1].fd = -1;
-		timeout = strcmp(mode, "polls") ? -1 : 0;
+		for (int task = 0; n < 0 && !strcmp(mode, "rebuilds") && task < TASKS; task++)
+			poll(fds, 2, 0);
+		if (!strcmp(mode, "polls") || (n < 0 && !strcmp(mode, "loops")))
+			timeout = 0;
 	}
 }

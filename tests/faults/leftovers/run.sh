@@ -60,9 +60,13 @@ echo lazy >mode
 twin 'a client may keep one until it has the next' watch "${resets[@]}" ./leak.sh
 echo reaps >mode
 twin 'a client may close them after the test' cleared "${resets[@]}" ./leak.sh
+capture "${run[@]}" "${resets[@]}" ./leak.sh
 echo leaks >mode
+exits 1 'a retest of such a run looks for leaks again' simrun retest -j 1 -runs 1 seed-1
 twin 'two are no leak' watch "${resets[@]:0:4}" ./leak.sh
 twin 'a connection whose peer still reads is not broken' watch -env SERVER=half-server -fault slow:node=db,at=1s,for=20s ./leak.sh
+echo probes >mode
+exits 1 'one socket that other code has left open before the faults hides no leak' "${run[@]}" "${resets[@]}" ./leak.sh
 echo leaks-briefly >mode
 exits 1 'a process that exits with them fails' "${run[@]}" "${resets[@]}" ./leak.sh
 equal 'at its exit' "$(result '.class + " " + (.postmortem.leftover.ended | tostring)')" 'leak true'
@@ -110,6 +114,10 @@ echo closes >mode
 twin 'a server that closes the connection needs no second attempt' watch "${reset[@]}" ./spin.sh
 echo times-out >mode
 twin 'a spin may end after the test' cleared "${reset[@]}" ./spin.sh
+echo rebuilds >mode
+twin 'an event loop may work off its tasks' cleared "${reset[@]}" ./spin.sh
+echo loops >mode
+exits 1 'but not poll for ever' "${run[@]}" "${reset[@]}" ./spin.sh
 echo polls >mode
 twin 'a server may spin if it does so without faults' cleared "${reset[@]}" ./spin.sh
 

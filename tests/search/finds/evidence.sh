@@ -116,13 +116,17 @@ service_output() {
 	answers 1 'a single run shows an error before rarer lines' 'ledger \| ERROR dead-lettering' \
 		simrun -seed 1 "${outage[@]}" sh -c "$test"
 	equal '... and no more refused connections than fit beside it' "$(grep -c 'connection refused' "$out_file")" 2
-	answers 1 'so does a retest' 'ledger \| ERROR dead-lettering' simrun retest -runs 1 seed-1
+	answers 1 'so does a retest' 'ledger \| ERROR dead-lettering' simrun retest -runs 2 -env POOR=1 seed-1
+	silent '... which leaves out an error that the run without faults logs too' 'insufficient funds'
 	answers 1 'and a hunt' 'ledger \| ERROR dead-lettering' "${hunt[@]}" -shrink 0 "${outage[@]}" sh -c "$test"
 	silent '... which hides the threads of nodes that are working' 'threads at the end'
 	page=$(sed -n 's/^  page: *//p' "$out_file")
 	says "the run's page has them" '<pre id="find-text">.*threads at the end.*relay waits for' "$page"
 	capture simrun replay -messages all "${page%/*}"
 	says '... also after it is built again' '<pre id="find-text">.*threads at the end.*relay waits for' "$page"
+	rm "$page"
+	capture simrun export -html "${page%/*}"
+	says '... or deleted and exported' '<pre id="find-text">.*threads at the end.*relay waits for' "$page"
 }
 
 double_closes

@@ -1,5 +1,7 @@
 """worker.py db|NAME: a server that answers every byte, or a worker that asks it once a second and logs its troubles."""
 
+import itertools
+import os
 import socket
 import sys
 import time
@@ -18,8 +20,10 @@ def serve():
 
 def work(name):
     failures = 0
-    while True:
+    for second in itertools.count():
         time.sleep(1)
+        if second == 9 and name == "api" and "POOR" in os.environ:
+            print("ERROR insufficient funds", flush=True)  # as in every run
         try:
             with socket.create_connection(ADDRESS) as db:
                 db.sendall(b"x")

@@ -258,16 +258,21 @@ struct leak {
 	int64_t proved_ns; /* when the first LEAK_SOCKETS of them had been replaced */
 };
 
-/* Counts the group's forgotten sockets. A group that had one before the first fault gets none: no fault is to blame. */
-static struct leak leak_of_group(struct sim *s, const struct proc *p, const struct dead_list *list, uint64_t group,
-				 int64_t by_ns)
+/*
+ * Counts the group's forgotten sockets. A group that had one before the first fault gets none, because no fault is to
+ * blame. Without stacks, that socket may be from other code, such as a check for readiness, so it takes several.
+ */
+static struct leak leak_of_group(const struct dead_sockets *all, struct sim *s, const struct proc *p,
+				 const struct dead_list *list, uint64_t group, int64_t by_ns)
 {
 	struct leak leak = {};
+	unsigned before_faults = 0;
 
 	for (const struct dead_socket *d = list->v; d < list->v + list->n; d++) {
 		if (d->group != group || !is_forgotten(s, p, d, by_ns))
 			continue;
-		if (d->precedes_faults)
+		before_faults += d->precedes_faults;
+		if (before_faults >= (all->takes_stacks ? 1 : LEAK_SOCKETS))
 			return (struct leak){};
 		if (!d->met_fault)
 			continue;
@@ -308,7 +313,7 @@ bool dead_sockets_leak(struct dead_sockets *all, struct sim *s, const struct pro
 
 	ENSURE(!out || all->takes_stacks);
 	for (size_t i = 0; list && i + LEAK_SOCKETS <= list->n; i++) {
-		const struct leak leak = leak_of_group(s, p, list, list->v[i].group, by_ns);
+		const struct leak leak = leak_of_group(all, s, p, list, list->v[i].group, by_ns);
 
 		if (leak.count < LEAK_SOCKETS)
 			continue;

@@ -9,6 +9,7 @@
 #include "tracer/fault/fault.h"
 #include "tracer/scenario/leftover/finding.h"
 
+#include <errno.h>
 #include <stdlib.h>
 
 enum {
@@ -18,6 +19,12 @@ enum {
 	SUSPECT_CALLS = 20000, /* of one spin; a program may poll a fixed number of times before it sleeps */
 	/* A program may spin while a fault lasts. But a hunt would soon abandon the run as too costly. */
 	SUSPECT_CALLS_IN_FAULT = 100000,
+	/*
+	 * A thread that finds nothing ready may have other work, as an event loop has while it runs queued tasks.
+	 * Delays would stretch that work beyond the end of the run, so they begin only after this many syscalls of the
+	 * spin.
+	 */
+	UNDELAYED_CALLS = 250000,
 	DELAY_SHARE = 16, /* a delay is this fraction of the time since the thread's last work */
 };
 
@@ -43,11 +50,25 @@ struct spin {
 	struct stack stack;
 };
 
-enum call_use { USE_FUTILE, USE_WORK, USE_NEUTRAL };
+enum call_use {
+	USE_EMPTY,  /* it is futile, because no descriptor is ready */
+	USE_FUTILE, /* it is futile although one is ready, or has ended */
+	USE_WORK,
+	USE_NEUTRAL,
+};
 
-/* Classifies a syscall that has not blocked. A spinning loop may also read clocks, take locks and change its epoll. */
+static bool has_blocked(const struct call *c)
+{
+	return c->tries > 1;
+}
+
+/* Classifies a completed syscall. A spinning loop may also read clocks, take locks and change its epoll. */
 static enum call_use use_of(const struct call *c, int64_t result)
 {
+	const enum call_use without_data = result == -EAGAIN ? USE_EMPTY : USE_FUTILE;
+
+	if (has_blocked(c))
+		return USE_WORK;
 	switch (c->nr) {
 	case SYS_poll:
 	case SYS_ppoll:
@@ -56,10 +77,10 @@ static enum call_use use_of(const struct call *c, int64_t result)
 	case SYS_epoll_wait:
 	case SYS_epoll_pwait:
 	case SYS_epoll_pwait2:
-		return USE_FUTILE;
+		return result ? USE_FUTILE : USE_EMPTY;
 	case SYS_accept:
 	case SYS_accept4:
-		return result < 0 ? USE_FUTILE : USE_WORK;
+		return result < 0 ? without_data : USE_WORK;
 	case SYS_read:
 	case SYS_readv:
 	case SYS_recvfrom:
@@ -72,7 +93,7 @@ static enum call_use use_of(const struct call *c, int64_t result)
 	case SYS_sendmmsg:
 	case SYS_sendfile:
 	case SYS_splice:
-		return result <= 0 ? USE_FUTILE : USE_WORK;
+		return result <= 0 ? without_data : USE_WORK;
 	case SYS_pread64:
 	case SYS_pwrite64:
 	case SYS_preadv:
@@ -86,17 +107,15 @@ static enum call_use use_of(const struct call *c, int64_t result)
 }
 
 /* Updates the credit of the calling thread. Returns its record if the syscall is part of a spin, and otherwise NULL. */
-static const struct spinning_thread *follow_thread(struct spinning *all, const struct call *c, int64_t result)
+static const struct spinning_thread *follow_thread(struct spinning *all, const struct call *c, enum call_use use)
 {
-	const bool has_blocked = c->tries > 1;
-	const enum call_use use = has_blocked ? USE_WORK : use_of(c, result);
 	struct spinning_thread *t = use == USE_NEUTRAL ? nullptr : map_get(&all->by_thread, (uint64_t)c->thread->tid);
 
 	if (use == USE_WORK && t) {
-		t->credit = has_blocked ? 0 : MAX(t->credit - WORK_COST, 0);
+		t->credit = has_blocked(c) ? 0 : MAX(t->credit - WORK_COST, 0);
 		t->worked_ns = c->k->clock.now_ns;
 	}
-	if (use != USE_FUTILE)
+	if (use != USE_EMPTY && use != USE_FUTILE)
 		return nullptr;
 	if (!t) {
 		map_put(&all->by_thread, (uint64_t)c->thread->tid, t = xnew(struct spinning_thread));
@@ -114,7 +133,8 @@ static void restart(struct spin *spin, int64_t now_ns)
 
 bool spinning_after_call(struct spinning *all, struct call *c, int64_t result)
 {
-	const struct spinning_thread *t = follow_thread(all, c, result);
+	const enum call_use use = use_of(c, result);
+	const struct spinning_thread *t = follow_thread(all, c, use);
 	const int64_t now_ns = c->k->clock.now_ns;
 	struct spin *spin;
 
@@ -124,10 +144,11 @@ bool spinning_after_call(struct spinning *all, struct call *c, int64_t result)
 		map_put(&all->by_process, (uint64_t)c->proc->pid, spin = xnew(struct spin));
 	if (!spin->calls || now_ns - spin->until_ns > gap_ns)
 		restart(spin, now_ns);
-	if (spin->is_marked)
+	spin->calls++;
+	if (spin->is_marked && (use == USE_FUTILE || spin->calls > UNDELAYED_CALLS))
 		charge_spin(c->sim, c->task, MIN((now_ns - t->worked_ns) / DELAY_SHARE, longest_delay_ns));
 	spin->until_ns = MAX(spin->until_ns, MAX(now_ns, c->task->time.busy_until_ns));
-	if (spin->is_suspect || ++spin->calls % SUSPECT_CALLS)
+	if (spin->is_suspect || spin->calls % SUSPECT_CALLS)
 		return false;
 	spin->is_suspect = fault_calm_since_ns(c->sim) <= spin->checked_ns || spin->calls >= SUSPECT_CALLS_IN_FAULT;
 	spin->checked_ns = now_ns;
