@@ -154,8 +154,7 @@ static bool quotes_restarted_server(const struct run_result *res)
 	return quotes;
 }
 
-/* Returns whether the run ended while an outage of the tour kept its node down, and had done so for longer than usual.
- */
+/* Returns whether, at `end_ns`, an outage of the tour has kept its node down for longer than USUAL_OUTAGE_NS. */
 static bool ends_in_tour_outage(const struct run_result *res, const struct plan *applied, int64_t end_ns)
 {
 	plan_each(entry, applied) {
