@@ -28,7 +28,6 @@ silent "no markup of a guest, and no variable's value" '<img|<!--|hunter2' $page
 cp $page first.html
 exits 0 'export -html over the page' simrun export -html seed-1
 exits 0 'keeps the words of its find' cmp first.html $page
-sed -i 's/\(<pre id="find-text">\)[^<]*/\1/' first.html # only the page has those words
 rm $page
 echo precious >elsewhere && ln -s "$PWD/elsewhere" $page
 exits 0 'export -html' simrun export -html seed-1
