@@ -72,8 +72,8 @@ static const struct option own_options[] = {
 	{"faults", .help = "narrow or widen the kinds of fault, as in crash,partition or\n"
 			   "+bit-rot; also driver, exempt=NODE, max_down=N"},
 	{"preempt", .help = "preempt threads in every run; default: in some runs"},
-	{"disk", .help = "the nodes' file system; default: posix in most runs, because\n"
-			 "it can lose all that ext4 can"},
+	{"disk", .help = "the nodes' file system; default: ext4, xfs and btrfs in turn;\n"
+			 "posix guarantees less than any of them"},
 	{"ticks", .help = "let a millisecond pass before some clock reads and I/O;\n"
 			  "seconds steps the wall clock instead; default: in some runs"},
 	{"cpus", .help = "the number of CPUs that guests see; default 2, varied in some runs"},

@@ -48,7 +48,6 @@ void hunt_take_profile(struct hunt_context *h, uint64_t seed, const struct run_r
 	h->has_generated_load = res->workload.clients;
 	h->load = res->workload;
 	h->waste = (struct waste){.first_calls = res->calls, .first_ops = res->ops.ok};
-	h->usual_disk = h->has_targets && !INPUT_GIVEN(h->options, disk) ? DISK_POSIX : h->options->cfg.disk;
 	h->calls = res->calls;
 	h->virtual_ns = MAX(res->virtual_ns, (int64_t)1);
 	h->is_expensive = res->calls >= EXPENSIVE_RUN_CALLS;

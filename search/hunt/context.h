@@ -46,6 +46,7 @@ struct hunt_context {
 	 */
 	struct hunt_context *usual;
 	struct pair_list pairs_of_all; /* in *usual: like `pairs`, but for the runs with any values */
+	uint64_t disk_turns;           /* in *usual: the runs that have taken a turn among the file systems */
 
 	/* What the run without faults has shown. */
 	bool has_profile;
@@ -54,16 +55,15 @@ struct hunt_context {
 	uint64_t calls;               /* its number of syscalls */
 	uint64_t usual_calls;         /* its syscalls, less those of a long start-up */
 	int64_t virtual_ns;
-	bool has_targets;             /* it had a node that faults can affect */
-	bool has_history;             /* it had a history that a checker has checked */
-	bool has_generated_load;      /* simrun workload has made the operations */
-	struct workload_record load;  /* the settings of that workload */
-	bool has_disk_faults;         /* some possible faults need the model of the disk */
-	enum disk_profile usual_disk; /* the file system that later runs get unless a generator changes it */
-	bool is_expensive;            /* it had EXPENSIVE_RUN_CALLS syscalls or more */
-	bool has_long_startup;        /* its start-up has a known end, and is a good part of its cost */
-	bool spares_startup;          /* faults could fire during start-up, but most runs get none there */
-	uint64_t toured_nodes;        /* a bit for each node that gets its long outages in the tour of a service */
+	bool has_targets;            /* it had a node that faults can affect */
+	bool has_history;            /* it had a history that a checker has checked */
+	bool has_generated_load;     /* simrun workload has made the operations */
+	struct workload_record load; /* the settings of that workload */
+	bool has_disk_faults;        /* some possible faults need the model of the disk */
+	bool is_expensive;           /* it had EXPENSIVE_RUN_CALLS syscalls or more */
+	bool has_long_startup;       /* its start-up has a known end, and is a good part of its cost */
+	bool spares_startup;         /* faults could fire during start-up, but most runs get none there */
+	uint64_t toured_nodes;       /* a bit for each node that gets its long outages in the tour of a service */
 	bool has_hooks;       /* it had threads in a runtime that can report switch points (run_config.runtime_hooks) */
 	bool has_jvm;         /* one such runtime was a JVM */
 	bool has_untuned_jvm; /* see struct store_profile */

@@ -246,9 +246,7 @@ static void result(void *ctx, struct trial *t)
 	turns_check_setup(h->turns, t);
 	if (t->cfg.records_control)
 		control_remember(h->controls, t);
-	if (t->control) /* the first run had another file system only for the sake of its branches */
-		t->cfg.disk = h->o->run.cfg.disk;
-	else
+	if (!t->control)
 		pace_add(&h->pace, t, recipe->start.shared_calls > 0);
 	warn_of_idle_faults(h, t);
 	if (!h->o->watcher)

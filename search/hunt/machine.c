@@ -3,6 +3,7 @@
 
 #include "base/mem.h"
 #include "base/text.h"
+#include "search/hunt/disks.h"
 #include "search/hunt/weighted.h"
 
 #include <inttypes.h>
@@ -10,7 +11,7 @@
 
 /* The probabilities, in percent, of the following choices. */
 enum {
-	OWN_DISK_PERCENT = 50, /* a run gets the command's own file system */
+	DISK_TURN_PERCENT = 50, /* a run takes a turn among the file systems */
 };
 
 struct cost_search {
@@ -39,8 +40,8 @@ static unsigned work(void *self, const struct recipe *t)
 }
 
 /*
- * Chooses random costs of syscalls and of the disk. Half of the runs also get the command's own file system instead of
- * posix, which the other runs have because it allows every state that ext4 does.
+ * Chooses random costs of syscalls and of the disk. Such a run shares no snapshot, so half of them also take a turn
+ * among the file systems, even without a power loss. Those differ in how a disk fills, for example.
  */
 static bool add(void *self, struct recipe *t)
 {
@@ -51,8 +52,8 @@ static bool add(void *self, struct recipe *t)
 			&(struct variation){.rng = &h->rng, .length_ns = h->virtual_ns, .calls = h->calls}, &c);
 	json_object_set_new(t->options, "costs",
 			    json_pack("[I,I]", (json_int_t)c.cfg.call_cost_ns, (json_int_t)c.cfg.disk_cost_ns));
-	if (percent_chance(&h->rng, OWN_DISK_PERCENT))
-		t->disk = h->options->cfg.disk;
+	if (percent_chance(&h->rng, DISK_TURN_PERCENT))
+		disks_take_turn(h, t);
 	return true;
 }
 

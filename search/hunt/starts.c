@@ -90,18 +90,21 @@ void starts_use_job(struct starts *st, unsigned job)
 
 /*
  * Returns the index in st->start of the shared start-up for the current job of -j and the run's settings, such as its
- * scheduler and CPUs. It adds an entry if there is none.
+ * scheduler and CPUs. It adds an entry if there is none. Every file system begins with the first run's start-up, which
+ * has no faults and so is the same on each.
  */
 static size_t find_or_add_start(struct starts *st, const struct run_config *cfg)
 {
 	const struct shape shape = {cfg->sched, cfg->preempt, cfg->disk, cfg->cpus, cfg->runtime_hooks};
+	struct shape first = st->of_first_run.shape;
 
 	for (size_t i = 0; i < st->n; i++)
 		if (st->start[i].job == st->job && !memcmp(&st->start[i].shape, &shape, sizeof shape))
 			return i;
 	st->start = array_grow(st->start, st->n + 1, sizeof *st->start);
 	st->start[st->n] = (struct start){.job = st->job, .shape = shape};
-	if (!memcmp(&st->of_first_run.shape, &shape, sizeof shape))
+	first.disk = shape.disk;
+	if (!memcmp(&first, &shape, sizeof shape))
 		st->start[st->n].shared = json_incref(st->of_first_run.shared);
 	return st->n++;
 }
@@ -343,7 +346,7 @@ static bool profiles_startup(const struct run_config *cfg)
 }
 
 /* Asks for a snapshot wherever the first run's start-up may end, because nothing is known about the program yet. */
-static void snapshot_first_run(const struct starts *st, struct snapshot_points *points, struct run_config *cfg)
+static void snapshot_first_run(const struct starts *st, struct snapshot_points *points)
 {
 	const bool has_setup = st->options->scenario.faults_after_setup;
 
@@ -352,14 +355,9 @@ static void snapshot_first_run(const struct starts *st, struct snapshot_points *
 		return;
 	points->after_setup = true;
 	points->after_startup = !has_setup;
-	for (unsigned kind = 0; kind < fault_nkinds(); kind++) {
-		if (profile_kind_weight(&st->options->faults, kind) == 0)
-			continue;
-		points->for_disk_faults |= (fault_kinds[kind].flags & KIND_DISK) != 0;
-		/* The run has no faults, so its file system matters only to the branches. */
-		if (!INPUT_GIVEN(st->options, disk))
-			cfg->disk = DISK_POSIX;
-	}
+	for (unsigned kind = 0; kind < fault_nkinds(); kind++)
+		if (profile_kind_weight(&st->options->faults, kind) != 0)
+			points->for_disk_faults |= (fault_kinds[kind].flags & KIND_DISK) != 0;
 }
 
 void starts_configure(struct starts *st, struct recipe *t, struct run_config *cfg)
@@ -382,7 +380,7 @@ void starts_configure(struct starts *st, struct recipe *t, struct run_config *cf
 	t->start.points.after_loading |= t->start.only_loads;
 	t->start.points.for_disk_faults = st->h->has_disk_faults;
 	if (!st->h->has_profile)
-		snapshot_first_run(st, &t->start.points, cfg);
+		snapshot_first_run(st, &t->start.points);
 	if (!st->h->has_profile || (!profiles_startup(cfg) && (t->repeats || t->start.founds || cfg->seed != t->seed)))
 		cfg->snapshot_points = &t->start.points;
 	if (cfg->seed != t->seed && (cfg->thread_profile || cfg->store_profile))
@@ -400,7 +398,6 @@ void starts_take_profile(struct starts *st)
 	const struct startup_end end = st->first = st->h->profile.seen.run.startup;
 	const bool is_known = end.said || end.served;
 
-	st->start[st->n - 1].shape.disk = st->h->usual_disk; /* without faults, the file system made no difference */
 	st->startup_cost = SANDBOX_COST + (int64_t)end.calls;
 	st->rest_cost = BRANCH_COST + (int64_t)(st->h->calls - MIN(end.calls, st->h->calls));
 	/* Syscalls do not show what a start-up computes, so one with a known end counts as half of the run. */

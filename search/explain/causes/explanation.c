@@ -221,7 +221,7 @@ static void show_file_systems(const struct explanation *x, struct cause *cause)
 		   failing.len ? failing.data : "", avoiding.len ? "; this power loss does not cause it on " : "",
 		   avoiding.len ? avoiding.data : "", untried.len ? "; simrun has not yet tried its models of " : "",
 		   untried.len ? untried.data : "",
-		   cause->needs_posix ? "; to ignore such failures, add -disk ext4" : "");
+		   cause->needs_posix ? "; to ignore such failures, omit -disk posix" : "");
 	buf_clear(&failing);
 	buf_clear(&avoiding);
 	buf_clear(&untried);

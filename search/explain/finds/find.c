@@ -197,8 +197,8 @@ static void list_faults(struct find_lines *out, struct trial *t)
 	json_t *threads = threads_result(&t->res);
 
 	find_say_injected(out, trial_applied(t), INT64_MAX, NULL);
-	if (t->cfg.disk == DISK_POSIX && t->res.disks.len)
-		find_say_as(out, ROLE_SCOPE, "found with -disk posix");
+	if (t->cfg.disk != DISK_EXT4 && t->res.disks.len)
+		find_say_as(out, ROLE_SCOPE, "found with -disk %s", disk_profile_name(t->cfg.disk));
 	find_say_switches(out, t->cfg.switches, threads);
 	json_decref(threads);
 	if (t->res.cls == CLASS_TIMEOUT && t->res.details.len) /* it is never shrunk, so only this explains it */

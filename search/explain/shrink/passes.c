@@ -339,6 +339,29 @@ enum cause_news shrinker_compare(struct shrinker *s, bool is_final)
 	return news;
 }
 
+/*
+ * Moves a failure that loses no file changes to the default file system. That comes last, because the snapshots have
+ * the recorded one. xfs and btrfs need a try, since they also differ in how a disk fills and in some errors. For posix,
+ * the final run is check enough.
+ */
+static void drop_needless_disk(struct shrinker *s)
+{
+	struct candidate c;
+
+	if (s->best.cfg.disk == DISK_EXT4 || shrinker_needs_disk(s))
+		return;
+	if (s->best.cfg.disk == DISK_POSIX) {
+		s->best.cfg.disk = DISK_EXT4;
+		return;
+	}
+	shrinker_allow(s, STAGE_PROVE, 1);
+	if (shrinker_spent(s))
+		return;
+	c = shrinker_copy(s);
+	c.cfg.disk = DISK_EXT4;
+	shrinker_try(s, &c);
+}
+
 int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 {
 	if (shrinker_baseline(s, rec) == 0)
@@ -348,12 +371,7 @@ int shrinker_search(struct shrinker *s, const struct rundir_record *rec)
 	if (!s->has_untried_remedy)
 		shrinker_compare(s, true); /* that can save the stored run, which begins from nothing */
 	values_add_cause(s, &s->causes);
-	/*
-	 * A failure without disk faults is stored with ext4. That changes only now, because the snapshots have the
-	 * recorded file system. The final run checks it.
-	 */
-	if (s->best.cfg.disk == DISK_POSIX && !shrinker_needs_disk(s))
-		s->best.cfg.disk = DISK_EXT4;
+	drop_needless_disk(s);
 	shrinker_use_best(s);
 	s->o->cfg.causes = shrinker_hold(s, causes_json(&s->causes));
 	return 0;
@@ -415,7 +433,7 @@ void shrinker_describe(const struct shrinker *s, const json_t *events, struct fi
 	if (s->needs_posix)
 		find_say_as(
 			out, ROLE_SCOPE,
-			"only on a file system that guarantees no more than POSIX, not on ext4; to ignore such finds, add -disk ext4");
+			"only on a file system that guarantees no more than POSIX, not on ext4; to ignore such finds, omit -disk posix");
 	if (plan_keeps_failed_pages(s->best.plan))
 		find_say_as(out, ROLE_SCOPE,
 			    "the pages of the failed sync stay in the cache, so a recovery still sees them; "

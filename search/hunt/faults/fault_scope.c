@@ -109,7 +109,7 @@ static void describe_tested(const struct fault_scope *s, struct hunt_scope *out)
 			 s->tally.kind[kind].effective);
 		for (unsigned left = loses_writes ? s->disks : 0; left; left &= left - 1) {
 			buf_addf(&list, "%s%s", separator, disk_profile_name((enum disk_profile)__builtin_ctz(left)));
-			separator = " and ";
+			separator = __builtin_popcount(left) > 2 ? ", " : " and ";
 		}
 	}
 	add_phrase(&out->tested, &list, "");

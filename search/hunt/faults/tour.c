@@ -2,6 +2,7 @@
 #include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
+#include "search/hunt/disks.h"
 #include "vclock/clock.h"
 
 #include <stdlib.h>
@@ -53,25 +54,26 @@ struct step {
 	unsigned first_for; /* flags for the systems that get this step before the later ones */
 	int from, to;       /* the range of the fault's start, in percent of the workload */
 	const char *setting, *text;
-	int64_t ns; /* the value of `setting` if there is no text */
-	bool needs_posix;
+	int64_t ns;            /* the value of `setting` if there is no text */
+	const char *on_posix;  /* replaces `text` with -disk posix; or NULL */
+	bool loses_names;      /* the run gets the file system that loses most directory changes */
 	bool at_first_request; /* the fault begins with the load, and `from` and `to` do not apply */
 	bool with_leader;      /* the leader and all followers get the fault, as from a wrong time server */
 };
 
 /*
- * The steps of the tour, in their order. The first power loss takes only data, as ext4 can, since a total loss often
+ * The steps of the tour, in their order. The first power loss takes only data, since a total loss often
  * shows no more than an unsynced directory. A follower's pause begins early, so that it misses much. A restart comes
  * late, so that there is much to forget. One power loss comes at the first request, before any commit has synced what
  * the first start has written.
  */
 static const struct step steps[] = {
 	{loses_power, LEADER, BOTH, 50, 90, "lose", .text = "write:*"},
-	{loses_power, LEADER, SINGLE, 30, 90, "policy", "posix-random", .needs_posix = true},
-	{loses_power, LEADER, SINGLE, 30, 90, "lose", "head:*", .needs_posix = true},
+	{loses_power, LEADER, SINGLE, 30, 90, "policy", "all-lost", .on_posix = "posix-random", .loses_names = true},
+	{loses_power, LEADER, SINGLE, 30, 90, "lose", .text = "head:*"},
 	{partitions, LEADER, REPLICATED, .from = 20, .to = 60},
 	{kills, LEADER, BOTH, .from = 50, .to = 90},
-	{loses_power, LEADER, REPLICATED | UNSYNCED, 50, 90, "policy", .text = "all-lost"},
+	{loses_power, LEADER, REPLICATED | UNSYNCED, 50, 90, "policy", "all-lost", .loses_names = true},
 	{pauses, FOLLOWER, REPLICATED, .from = 5, .to = 25},
 	{slows_link, LEADER, REPLICATED, 10, 40, "delay", .ns = 700 * NS_PER_MS},
 	{slows_disk, LEADER, REPLICATED, .from = 20, .to = 60},
@@ -182,7 +184,9 @@ static void add_fault(struct draft *d, const struct step *step, const struct cho
 		return;
 	if (step->ns)
 		fault_spec_put(draft_last_entry(d), step->setting, step->ns);
-	else if (step->text && (!step->needs_posix || d->trial->disk == DISK_POSIX))
+	else if (step->on_posix && d->trial->disk == DISK_POSIX)
+		fault_spec_put_text(draft_last_entry(d), step->setting, step->on_posix);
+	else if (step->text)
 		fault_spec_put_text(draft_last_entry(d), step->setting, step->text);
 }
 
@@ -223,6 +227,8 @@ static bool add(void *self, struct recipe *t)
 	*left &= *left - 1;
 	recipe_repeat(t, tour->h->profile.seed, 0);
 	t->is_complete = true;
+	if (step->loses_names)
+		disks_prefer_lost_names(tour->h, t);
 	return choose_cast(hunt_workload(tour->h), step).nodes[step->rank] && draft_with(tour->h, t, draft_step);
 }
 

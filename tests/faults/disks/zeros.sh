@@ -73,7 +73,7 @@ torn=(simrun -sched fifo -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lo
 capture "${torn[@]}" 'cmp record log'
 answers 1 'a torn write is tried with zeros' 'reproduced on simulated ext4' simrun shrink -q seed-1
 for runs in 6 10 14 18; do simrun shrink -q -runs $runs seed-1; done >"$out_file" 2>&1
-silent 'no budget rules out ext4 without that' 'not cause it on ext4|add -disk ext4'
+silent 'no budget rules out ext4 without that' 'not cause it on ext4|omit -disk posix'
 capture "${torn[@]}" 'wc -c <log | grep -qx 2000'
 answers 1 'if zeros are harmless, it needs posix' 'no more than POSIX; this power loss does not cause it on ext4' simrun shrink -q seed-1
 

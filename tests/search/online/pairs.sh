@@ -81,7 +81,7 @@ answers 129 'an unknown kind is refused' "invalid kind 'pause'" simrun -fault cr
 answers 129 'so are damaged counts' 'hexadecimal digits' simrun -fault crash-points:at=1s,tried=12 true
 
 # ---- hunts ----
-answers 1 'a hunt finds the sequence' 'a key is lost' "${hunt[@]}" -runs 30 -faults -fsync-error bash test.sh segments cached
+answers 1 'a hunt finds the sequence' 'a key is lost' "${hunt[@]}" -runs 30 -disk posix -faults -fsync-error bash test.sh segments cached
 capture simrun pin "$(last_find)" cached.pin.json
 # The edit moves every later event, so the stored times no longer select the crash point.
 sed -i 's/^for key in {a..l}; do ask "+/sleep 0.37; for key in {m..p} {a..l}; do sleep 0.05; ask "+/' test.sh

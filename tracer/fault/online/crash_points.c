@@ -228,6 +228,18 @@ struct choice {
 };
 
 /*
+ * Returns whether the variant keeps the pending names but loses the writes, on xfs or btrfs. That leaves an empty file
+ * where ext4 leaves zeros, so it is a pair of its own.
+ */
+static bool leaves_empty_file(const struct point *at, enum variant v)
+{
+	const struct run_config *cfg = at->c->sim->cfg;
+
+	return v == LOSE_ACTION + DISK_WRITES && (cfg->disk == DISK_XFS || cfg->disk == DISK_BTRFS) &&
+	       run_has(cfg, BEHAVIOUR_PAIRS_OF_ALL_ERRORS);
+}
+
+/*
  * Reports the point's new pairs, and returns the one to take first. `site` identifies the syscall and its file, and
  * `cls` also what is pending. The latter hardly matters to a stop or a failed write, so those have one pair for a site.
  */
@@ -239,8 +251,8 @@ static struct choice least_tried(struct crash_points *p, const struct point *at,
 
 	for (unsigned left = variants & p->node[at->node->index].variants; left; left &= left - 1) {
 		const enum variant v = (enum variant)__builtin_ctz(left);
-		const uint32_t key =
-			crash_pair_key(mix_word(v >= CALL_ERROR ? site : cls, v), variant_family(v), at->in_recovery);
+		const uint64_t hash = mix_word(v >= CALL_ERROR ? site : cls, v + VARIANTS * leaves_empty_file(at, v));
+		const uint32_t key = crash_pair_key(hash, variant_family(v), at->in_recovery);
 		const uint64_t tries = map_count(&p->tries, key), rank = tries * (v > CRASH_DATA ? RARER : 1);
 
 		if (variant_family(v) == PAIR_ERROR && is_past_checks(&p->online))

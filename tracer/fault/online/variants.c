@@ -2,6 +2,7 @@
 
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
+#include "run/behaviour.h"
 #include "run/config/plan/fault_harm.h"
 #include "tracer/disk/disks.h"
 #include "tracer/disk/latency.h"
@@ -67,12 +68,16 @@ static unsigned partial_losses(const struct point *at)
 {
 	const unsigned actions = at->pending.actions;
 	const bool is_direct = writes_synchronously(at->c);
+	const struct run_config *cfg = at->c->sim->cfg;
+	const bool is_by_model = run_has(cfg, BEHAVIOUR_PAIRS_OF_ALL_ERRORS);
+	/* xfs and btrfs leave no zeros in place of a write, so a try there would use up the pair for nothing. */
+	const bool leaves_zeros = cfg->disk == DISK_POSIX || (cfg->disk == DISK_EXT4 && is_by_model);
 	unsigned set = actions & (actions - 1) ? actions << LOSE_ACTION : 0;
 
-	if ((actions >> DISK_WRITES & 1) || is_direct)
+	if (((actions >> DISK_WRITES & 1) || is_direct) && (leaves_zeros || !is_by_model))
 		set |= 1U << TORN_DATA;
 	if (at->pending.newest_spans_pages || is_direct)
-		set |= 1U << TORN_TAIL | (unsigned)(at->c->sim->cfg->disk == DISK_POSIX) << TORN_HEAD;
+		set |= 1U << TORN_TAIL | (unsigned)leaves_zeros << TORN_HEAD;
 	if (repeated_actions(&at->pending))
 		set |= 1U << LOSE_OLDER;
 	if (at->pending.count > 1 || disks_has_mappings(at->c->sim, at->node))
