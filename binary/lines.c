@@ -251,6 +251,34 @@ static bool read_statement(Dwarf_Line *line, struct line_row *row)
 	return address && row->at.line > 0 && row->at.path;
 }
 
+/* Returns whether a function of the unit describes all its calls, which clang records only when it optimises. */
+/* NOLINTNEXTLINE(misc-no-recursion) */
+static bool describes_calls(Dwarf_Die *parent, unsigned depth)
+{
+	Dwarf_Die die;
+
+	if (depth == NESTING_MAX || dwarf_child(parent, &die))
+		return false;
+	do {
+		if (dwarf_hasattr(&die, DW_AT_call_all_calls) || dwarf_hasattr(&die, DW_AT_GNU_all_call_sites) ||
+		    (dwarf_tag(&die) == DW_TAG_namespace && describes_calls(&die, depth + 1)))
+			return true;
+	} while (!dwarf_siblingof(&die, &die));
+	return false;
+}
+
+/* Returns whether gcc or clang has compiled the unit without optimisation. gcc lists its options as the producer. */
+static bool is_unoptimised(Dwarf_Die *unit)
+{
+	const char *producer = die_text(unit, DW_AT_producer) ?: "", *level = " -O0";
+
+	if (strstr(producer, "clang version"))
+		return !describes_calls(unit, 0);
+	for (const char *option = producer; (option = strstr(option, " -O")); option++)
+		level = option;
+	return !strncmp(producer, "GNU ", strlen("GNU ")) && strstr(producer, " -") && level[strlen(" -O")] == '0';
+}
+
 void lines_each(const struct lines *l, line_row_fn *fn, void *ctx)
 {
 	Dwarf_CU *cu = NULL;
@@ -258,6 +286,8 @@ void lines_each(const struct lines *l, line_row_fn *fn, void *ctx)
 	uint8_t type;
 
 	while (l->dwarf && dwarf_get_units(l->dwarf, cu, &cu, NULL, &type, &unit, &split) == 0) {
+		/* With -gsplit-dwarf, the definitions are in a file of their own. */
+		Dwarf_Die *whole = type == DW_UT_skeleton && split.addr ? &split : &unit;
 		struct line_row row = {.directory = die_text(&unit, DW_AT_comp_dir)};
 		bool of_interest = false;
 		Dwarf_Lines *table;
@@ -265,10 +295,10 @@ void lines_each(const struct lines *l, line_row_fn *fn, void *ctx)
 
 		if (dwarf_getsrclines(&unit, &table, &n))
 			continue;
+		row.is_unoptimised = is_unoptimised(whole);
 		for (size_t i = 0; i < n; i++)
 			of_interest |= read_statement(dwarf_onesrcline(table, i), &row) && fn(ctx, &row);
-		if (of_interest) /* with -gsplit-dwarf, the definitions are in a file of their own */
-			each_definition(type == DW_UT_skeleton && split.addr ? &split : &unit, 0, row.directory, fn,
-					ctx);
+		if (of_interest)
+			each_definition(whole, 0, row.directory, fn, ctx);
 	}
 }

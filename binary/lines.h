@@ -28,6 +28,7 @@ struct line_row {
 	struct source_location at; /* only Go's rows have a function */
 	const char *directory;     /* at which a relative path begins; NULL: unknown */
 	const char *defined;       /* at address 0: the function's symbol, else its plain name; NULL: unknown */
+	bool is_unoptimised;       /* its unit is known to be compiled without optimisation */
 };
 
 /* Returns false if the row is of no interest. */

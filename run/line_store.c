@@ -135,7 +135,7 @@ static enum line_gap scan_file(struct code_map *m, struct line_scan *scan)
 	line_scan(m, locate, scan);
 	if (scan->nblocks * sizeof *scan->blocks + scan->nlines * sizeof *scan->lines + scan->names.len > ENTRY_MAX)
 		return LINES_TOO_MANY;
-	if (store.by_default && scan->nlines > DEFAULT_LINES_MAX)
+	if (store.by_default && scan->nown > DEFAULT_LINES_MAX)
 		return LINES_NOT_BY_DEFAULT;
 	return scan->nlines ? LINES_COVERED : scan->has_refused ? LINES_NO_SOURCES : LINES_STRIPPED;
 }
@@ -213,7 +213,7 @@ void line_store_each(void (*fn)(void *ctx, const struct line_program *p), void *
 static void count_reached(void *count, const struct line_program *p)
 {
 	for (size_t i = 0; i < p->nlines; i++)
-		*(uint64_t *)count += p->marks[i] != LINE_NOT_RUN;
+		*(uint64_t *)count += p->marks[i] != LINE_NOT_RUN && !p->lines[i].is_of_module;
 }
 
 uint64_t line_store_count_reached(void)

@@ -18,7 +18,7 @@ static const char *const library_functions[] = {
 	"?(<)std::*@(fs|filesystem)*::@(remove*|rename|unlink|create_dir*|resize_file|sync_all|sync_data|set_len)?(::<*)",
 };
 
-static bool name_changes_files(const char *symbol)
+bool file_calls_changes_files(const char *symbol)
 {
 	char *plain = symbol ? demangle(symbol) : NULL;
 	bool changes = false;
@@ -79,39 +79,42 @@ static const Elf64_Sym *symbol_of(const struct file_calls *calls, const Elf64_Re
 		       : NULL;
 }
 
-/* Returns whether the call at `address` is the one in os.Open(), which Go inlines, and which only reads. */
-static bool is_go_open(struct code_map *m, uint64_t address)
+bool file_calls_is_go_open(struct code_map *m, uint64_t address)
 {
 	const struct inlined_calls *at = code_map_inlined(m, address);
 
 	return at->n && !strcmp(at->v[0].function ?: "", "os.Open");
 }
 
+struct callee file_calls_callee(struct file_calls *calls, const struct code_insn *insn)
+{
+	const Elf64_Rela *slot = slot_used_at(calls, insn->target ?: insn->address);
+	struct elf_symbols table;
+	const Elf64_Sym *symbol = slot ? symbol_of(calls, slot, &table) : nullptr;
+
+	if (symbol)
+		return (struct callee){symbol->st_value, elf_symbol_name(&table, symbol)};
+	return (struct callee){.address = slot ? (uint64_t)slot->r_addend : insn->target};
+}
+
 void file_calls_add(struct file_calls *calls, const struct code_function *f, const struct code_insn *insn,
 		    uint32_t line)
 {
-	const Elf64_Rela *slot = insn->kind == CODE_CALL ? slot_used_at(calls, insn->target ?: insn->address) : NULL;
-	struct file_call call = {f->address, insn->target, .line = line};
-	const uint64_t key = slot ? slot->r_offset : insn->target;
-	const char *name = NULL;
+	const struct callee callee = insn->kind == CODE_CALL ? file_calls_callee(calls, insn) : (struct callee){};
+	struct file_call call = {f->address, callee.address, .line = line};
+	const uint64_t key = callee.address ?: (uintptr_t)callee.symbol;
+	const char *name = callee.symbol;
 	struct code_function target;
 
-	if (insn->kind != CODE_CALL || !key)
+	if (!key)
 		return;
-	if (slot) {
-		struct elf_symbols table;
-		const Elf64_Sym *symbol = symbol_of(calls, slot, &table);
-
-		name = symbol ? elf_symbol_name(&table, symbol) : NULL;
-		call.target = symbol ? symbol->st_value : (uint64_t)slot->r_addend;
-	}
 	if (!map_get(&calls->known, key)) {
 		if (!name && code_map_find(calls->map, call.target, &target))
 			name = code_map_name(calls->map, &target);
-		map_put(&calls->known, key, (void *)(uintptr_t)(name_changes_files(name) ? name : ""));
+		map_put(&calls->known, key, (void *)(uintptr_t)(file_calls_changes_files(name) ? name : ""));
 	}
 	name = map_get(&calls->known, key);
-	call.changes_files = *name && !(f->is_go && is_go_open(calls->map, insn->address));
+	call.changes_files = *name && !(f->is_go && file_calls_is_go_open(calls->map, insn->address));
 	call.library_function = call.changes_files ? name : NULL;
 	ARRAY_APPEND(calls->v, calls->n, call);
 }

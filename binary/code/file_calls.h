@@ -22,10 +22,22 @@ struct file_calls {
 	struct file_call *v;
 	size_t n;
 	struct map slots; /* the address of an entry of the GOT -> its Elf64_Rela */
-	struct map known; /* the address of a function or of such an entry -> its name if that changes files, else "" */
+	struct map known; /* the address of a function or of an imported symbol -> its name if that changes files, else
+			     "" */
 	bool has_slots;
 };
 
+/* What a call or a jump to another function leads to. Both members are zero for a call through a pointer. */
+struct callee {
+	uint64_t address;   /* 0 for an imported function */
+	const char *symbol; /* if the call goes through the GOT; otherwise nullptr */
+};
+
+/* Returns whether the symbol is that of a library's function that changes files. It may be nullptr. */
+bool file_calls_changes_files(const char *symbol);
+/* Returns whether the call at `address` is the one in os.Open(), which Go inlines, and which only reads. */
+bool file_calls_is_go_open(struct code_map *m, uint64_t address);
+struct callee file_calls_callee(struct file_calls *calls, const struct code_insn *insn);
 /* Records the instruction of function `f` if it is a call. */
 void file_calls_add(struct file_calls *calls, const struct code_function *f, const struct code_insn *insn,
 		    uint32_t line);

@@ -11,6 +11,8 @@
 #include "binary/code/code_role.h"
 #include "binary/code/code_scan.h"
 #include "binary/code/file_calls.h"
+#include "binary/code/folding.h"
+#include "binary/code/module_calls.h"
 #include "binary/code/package.h"
 
 #include <fnmatch.h>
@@ -22,6 +24,7 @@ struct row {
 	uint64_t address;
 	uint32_t source, number;
 	const char *defined; /* of a definition: its function, or NULL if that is unknown or was inlined */
+	bool is_unoptimised;
 };
 
 enum { FOREIGN = 1, FIRST_SOURCE };
@@ -36,7 +39,9 @@ struct scan {
 	struct map foreign_folders;   /* of Go: the hashes of the directories of the library and of packages */
 	struct map definition_of;     /* of Go: the hash of a function's name -> 1 + its index in `definitions` */
 	struct map line_of;           /* line_key() -> 1 + the index of the line */
+	struct map foldable_lines;    /* 1 + the index of each line of a function whose calls may leave no code */
 	struct file_calls calls;
+	struct folding folding;
 	struct row *rows, *definitions;
 	size_t nrows, ndefinitions;
 };
@@ -138,7 +143,8 @@ static bool add_row(void *ctx, const struct line_row *from)
 			ARRAY_APPEND(s->rows, s->nrows, (struct row){from->address, .source = no_source});
 		return false;
 	}
-	row = (struct row){from->address, (uint32_t)(source - FIRST_SOURCE), (uint32_t)from->at.line, from->defined};
+	row = (struct row){from->address, (uint32_t)(source - FIRST_SOURCE), (uint32_t)from->at.line, from->defined,
+			   from->is_unoptimised};
 	if (row.address)
 		ARRAY_APPEND(s->rows, s->nrows, row);
 	else
@@ -210,6 +216,7 @@ static const struct row *add_function(struct scan *s, const struct code_function
 	const struct row *open = NULL;
 	uintptr_t line = 0; /* 1 + the index of the latest own line, to which inlined code of a library belongs */
 	struct code_body b = {0};
+	const bool is_foldable = !row->is_unoptimised && folding_may_remove(&s->folding, f);
 	uint64_t block = 0;
 
 	if (offset + f->size <= UINT32_MAX)
@@ -224,6 +231,8 @@ static const struct row *add_function(struct scan *s, const struct code_function
 				continue;
 			add_block(s, offset + block - f->address, open);
 			line = (uintptr_t)map_get(&s->line_of, line_key(open->source, open->number));
+			if (is_foldable)
+				map_put(&s->foldable_lines, line, s);
 		}
 		if (line)
 			file_calls_add(&s->calls, f, i, (uint32_t)line - 1);
@@ -282,19 +291,55 @@ static void mark_definitions(struct scan *s)
 		first->begins_function = true;
 		/*
 		 * A function without code, such as an unused one, must not lend its name to the next one. A function
-		 * that any unit has inlined gets no name.
+		 * that any unit has inlined gets no name, and nor does one that may have been folded away.
 		 */
 		if (rank > (uintptr_t)map_get(&named_from, line)) {
-			first->function = add_name(s->out, d->defined);
+			first->function = map_get(&s->foldable_lines, line) ? 0 : add_name(s->out, d->defined);
 			map_put(&named_from, line, (void *)rank);
 		}
 	}
 	map_clear(&named_from);
 }
 
+static int by_offset(const void *a, const void *b)
+{
+	const struct line_block *x = a, *y = b;
+
+	return x->offset != y->offset ? (x->offset > y->offset) - (x->offset < y->offset)
+				      : (x->line > y->line) - (x->line < y->line);
+}
+
+/* Adds a line for each call in a Go module that changes files. Its block begins at the call. */
+static void add_module_calls(struct scan *s)
+{
+	struct line_scan *out = s->out;
+	size_t n;
+	struct module_call *calls = module_calls_find(s->m, &n);
+
+	for (const struct module_call *c = calls; c < calls + n; c++) {
+		const uint64_t key = XXH3_64bits(c->path, strlen(c->path));
+		uintptr_t source = (uintptr_t)map_get(&s->source_of_name, key);
+		const size_t nlines = out->nlines;
+
+		if (!source) {
+			source = FIRST_SOURCE + out->sources.n;
+			strvec_add(&out->sources, c->path);
+			map_put(&s->source_of_name, key, (void *)source);
+		}
+		add_block(s, c->offset, &(struct row){.source = (uint32_t)(source - FIRST_SOURCE), .number = c->line});
+		if (out->nlines > nlines) {
+			out->lines[nlines].is_of_module = true;
+			out->lines[nlines].callee = add_name(out, c->callee);
+		}
+	}
+	if (n)
+		qsort(out->blocks, out->nblocks, sizeof *out->blocks, by_offset);
+	free(calls);
+}
+
 void line_scan(struct code_map *m, source_locator *locate, struct line_scan *out)
 {
-	struct scan s = {.m = m, .locate = locate, .out = out, .calls.map = m};
+	struct scan s = {.m = m, .locate = locate, .out = out, .calls.map = m, .folding.calls = &s.calls};
 	struct code_function f;
 
 	*out = (struct line_scan){0};
@@ -308,6 +353,11 @@ void line_scan(struct code_map *m, source_locator *locate, struct line_scan *out
 		row = code_map_find(m, row->address, &f) ? add_function(&s, &f, row) : row + 1;
 	mark_definitions(&s);
 	mark_file_calls(&s);
+	out->nown = out->nlines;
+	if (m->go.n && out->nown)
+		add_module_calls(&s);
+	folding_clear(&s.folding);
+	map_clear(&s.foldable_lines);
 	map_clear(&s.source_of_pointer);
 	map_clear(&s.source_of_name);
 	map_clear(&s.foreign_folders);

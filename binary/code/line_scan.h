@@ -1,6 +1,7 @@
 /*
  * The source lines of a program's own code, and the basic blocks in which they begin. Own code is what a stack counts
- * as such (code_role.h), without installed packages (package.h).
+ * as such (code_role.h), without installed packages (package.h). Of a Go program's modules, the scan has only the lines
+ * that change files.
  */
 #ifndef BINARY_CODE_LINE_SCAN_H
 #define BINARY_CODE_LINE_SCAN_H
@@ -14,9 +15,10 @@ struct code_line {
 	uint32_t number;
 	bool begins_function; /* it is the first line with code of a function that is no closure */
 	bool changes_files;   /* by a call that file_calls.h recognises */
+	bool is_of_module;    /* of a Go module; it has a callee, and does not count as a line of the program */
 	/* The next two are 1 + an offset in line_scan.names, or 0. */
 	uint32_t function; /* the symbol of the function that it begins */
-	uint32_t callee;   /* that of the program's function through which it changes files */
+	uint32_t callee;   /* that of the function through which it changes files */
 };
 
 /* A thread that reaches this offset of the file executes the line before it can branch or wait. */
@@ -31,6 +33,7 @@ struct line_scan {
 	struct line_block *blocks; /* by offset, which several may share */
 	struct buf names;          /* symbols, each ending with a NUL */
 	size_t nlines, nblocks;
+	size_t nown;      /* the lines that are not of a module; they come first */
 	bool has_refused; /* a source file was left out because of `locate` */
 };
 

@@ -98,8 +98,32 @@ static void join_files(struct line_table *t)
 	free(all);
 }
 
+static int by_location(const void *a, const void *b)
+{
+	const struct table_call *x = a, *y = b;
+
+	return strcmp(x->path, y->path) ?: (x->number > y->number) - (x->number < y->number);
+}
+
+/* Sorts the modules' calls, and merges those that several programs or shards have. */
+static void join_module_calls(struct line_table *t)
+{
+	struct table_call *v = t->module_calls;
+	size_t kept = 1;
+
+	qsort(v, t->nmodule_calls, sizeof *v, by_location);
+	for (size_t i = 1; i < t->nmodule_calls; i++)
+		if (by_location(&v[kept - 1], &v[i]))
+			v[kept++] = v[i];
+		else
+			v[kept - 1].has_run |= v[i].has_run;
+	t->nmodule_calls = kept;
+}
+
 static void sort_and_merge(struct line_table *t)
 {
+	if (t->nmodule_calls)
+		join_module_calls(t);
 	if (t->ngaps)
 		qsort(t->gaps, t->ngaps, sizeof *t->gaps, by_size);
 	if (t->nfiles)
@@ -120,21 +144,28 @@ static void add_program(void *table, const struct line_program *p)
 {
 	struct line_table *t = table;
 	const size_t first = t->nfiles;
-	const char *path = p->sources;
+	const char *path = p->sources, **paths = xnewn(const char *, p->nsources + 1);
 
 	if (p->gap && (p->gap == LINES_TOO_MANY || p->gap == LINES_NOT_BY_DEFAULT || !strstr(p->name, ".so")))
 		add_gap(t, p->name, p->gap, p->size, *p->is_tested);
 	for (size_t i = 0; i < p->nsources; i++, path += strlen(path) + 1)
-		add_file(t, path);
+		add_file(t, paths[i] = path);
 	for (size_t i = 0; i < p->nlines; i++) {
 		const struct code_line *line = &p->lines[i];
 		struct table_file *f = &t->files[first + line->source];
 
+		if (line->is_of_module) {
+			ARRAY_APPEND(t->module_calls, t->nmodule_calls,
+				     (struct table_call){paths[line->source], p->names + line->callee - 1, line->number,
+							 p->marks[i] != LINE_NOT_RUN});
+			continue;
+		}
 		ARRAY_APPEND(f->lines, f->n,
 			     (struct table_line){line->number, p->marks[i], line->begins_function, line->changes_files,
 						 line->function ? p->names + line->function - 1 : NULL,
 						 line->callee ? p->names + line->callee - 1 : NULL});
 	}
+	free(paths);
 }
 
 void line_table_add_store(struct line_table *t)
@@ -166,7 +197,7 @@ static json_t *symbols_json(const struct table_file *f)
 
 json_t *line_table_json(const struct line_table *t)
 {
-	json_t *files = json_array(), *gaps = json_array();
+	json_t *files = json_array(), *gaps = json_array(), *calls = json_array();
 	struct buf text = {0};
 
 	for (const struct table_file *f = t->files; f < t->files + t->nfiles; f++) {
@@ -179,8 +210,11 @@ json_t *line_table_json(const struct line_table *t)
 	for (const struct table_gap *g = t->gaps; g < t->gaps + t->ngaps; g++)
 		json_array_append_new(gaps, json_pack("[o, s, I, b]", json_exact(g->name), gap_names[g->why],
 						      (json_int_t)g->size, g->is_tested));
+	for (const struct table_call *c = t->module_calls; c < t->module_calls + t->nmodule_calls; c++)
+		json_array_append_new(calls, json_pack("[o, o, I, b]", json_exact(c->path), json_exact(c->callee),
+						       (json_int_t)c->number, c->has_run));
 	buf_clear(&text);
-	return json_pack("{s:o, s:o}", "files", files, "gaps", gaps);
+	return json_pack("{s:o, s:o, s:o}", "files", files, "gaps", gaps, "module_calls", calls);
 }
 
 static void parse_lines(struct table_file *f, const char *text)
@@ -224,6 +258,22 @@ static void parse_symbols(struct line_table *t, const struct table_file *f, cons
 	}
 }
 
+static void parse_module_calls(struct line_table *t, const json_t *all)
+{
+	const json_t *row;
+
+	for (size_t i = 0; (row = json_array_get(all, i)); i++) {
+		const char *path = keep_symbol(t, json_array_get(row, 0));
+		const char *callee = keep_symbol(t, json_array_get(row, 1));
+		const json_int_t number = json_integer_value(json_array_get(row, 2));
+
+		if (path && callee && number > 0 && number <= INT32_MAX)
+			ARRAY_APPEND(t->module_calls, t->nmodule_calls,
+				     (struct table_call){path, callee, (uint32_t)number,
+							 json_is_true(json_array_get(row, 3))});
+	}
+}
+
 void line_table_add_json(struct line_table *t, const json_t *j)
 {
 	const json_t *files = json_object_get(j, "files"), *gaps = json_object_get(j, "gaps");
@@ -251,6 +301,7 @@ void line_table_add_json(struct line_table *t, const json_t *j)
 					json_is_true(json_array_get(gap, 3)));
 		free(name);
 	}
+	parse_module_calls(t, json_object_get(j, "module_calls"));
 	sort_and_merge(t);
 }
 
@@ -281,6 +332,7 @@ void line_table_clear(struct line_table *t)
 		free(t->gaps[i].name);
 	free(t->files);
 	free(t->gaps);
+	free(t->module_calls);
 	strvec_clear(&t->symbols);
 	*t = (struct line_table){0};
 }

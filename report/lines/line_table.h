@@ -28,11 +28,19 @@ struct table_gap {
 	bool is_tested; /* as in struct line_program */
 };
 
+/* A call in a Go module that changes files. The store or the table owns the texts. */
+struct table_call {
+	const char *path, *callee;
+	uint32_t number;
+	bool has_run;
+};
+
 struct line_table {
-	struct table_file *files; /* by path */
-	struct table_gap *gaps;   /* the largest program first, since a test's shell commands are small */
-	struct strvec symbols;    /* those that came from JSON */
-	size_t nfiles, ngaps;
+	struct table_file *files;        /* by path */
+	struct table_gap *gaps;          /* the largest program first, since a test's shell commands are small */
+	struct table_call *module_calls; /* by path and line */
+	struct strvec symbols;           /* the texts that came from JSON */
+	size_t nfiles, ngaps, nmodule_calls;
 	uint64_t count[LINE_WITHOUT_FAULT + 1]; /* of lines, by mark */
 };
 

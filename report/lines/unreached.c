@@ -130,6 +130,36 @@ static void drop_redundant_calls(struct unreached *u)
 	map_clear(&names);
 }
 
+static uint64_t folder_key(const char *path)
+{
+	char *folder = xstrndup(path, (size_t)(basename(path) - path));
+	const uint64_t key = mix_text(0, folder);
+
+	free(folder);
+	return key;
+}
+
+/*
+ * Adds the calls of Go modules that never ran. Those of packages that have changed a file come first, because such a
+ * package holds the program's data, while another may only have a feature that the program does not use.
+ */
+static void add_module_calls(struct unreached *u, const struct line_table *table)
+{
+	const struct table_call *end = table->module_calls + table->nmodule_calls;
+	struct map active = {};
+
+	for (const struct table_call *c = table->module_calls; c < end; c++)
+		if (c->has_run)
+			map_put(&active, folder_key(c->path), u);
+	for (int wants_active = 1; wants_active >= 0; wants_active--)
+		for (const struct table_call *c = table->module_calls; c < end; c++)
+			if (!c->has_run && (map_get(&active, folder_key(c->path)) != nullptr) == wants_active)
+				ARRAY_APPEND(u->calls, u->ncalls,
+					     (struct unreached_code){short_name(c->callee, c->path), c->path, c->number,
+								     1, true});
+	map_clear(&active);
+}
+
 void unreached_find(struct unreached *u, const struct line_table *table)
 {
 	ENSURE(!u->nfunctions && !u->ncalls);
@@ -142,6 +172,7 @@ void unreached_find(struct unreached *u, const struct line_table *table)
 	if (u->nfunctions)
 		qsort(u->functions, u->nfunctions, sizeof *u->functions, by_importance);
 	drop_redundant_calls(u);
+	add_module_calls(u, table);
 	for (size_t i = 0; i < table->ngaps && !u->unknown; i++)
 		if (table->gaps[i].is_tested && table->gaps[i].why != LINES_INTERPRETED)
 			u->unknown = &table->gaps[i];

@@ -82,6 +82,25 @@ shards() {
 	says 'with the functions that never ran' 'changes files<td><code>apply_retention ' merged.html
 }
 
+# The module is vendored, so that the build needs no network.
+go_modules() {
+	local module=with_module/vendor/example.com/wal
+	have 'Go modules' go || return
+	mkdir -p $module && cp "$here/wal.go.txt" $module/wal.go
+	printf 'module broker\ngo 1.27\nrequire example.com/wal v1.0.0\n' >with_module/go.mod
+	printf '# example.com/wal v1.0.0\n## explicit; go 1.27\nexample.com/wal\n' >with_module/vendor/modules.txt
+	printf 'package main\nimport "example.com/wal"\nfunc main() {\n\twal.Rotate()\n\twal.Serve()\n}\n' >with_module/main.go
+	(cd with_module && CGO_ENABLED=0 go build -buildvcs=false -o ../in-module .) || exit 1
+	passes 'with a Go module' ./in-module -coverage module.info
+	lists 'only its removal never ran' '.calls | map(.name, .file, .line)' \
+		"os.Remove $PWD/$module/wal.go $(grep -n 'os.Remove' $module/wal.go | cut -d : -f 1)"
+	equal 'its lines do not count as coverage' "$(grep ^SF: module.info)" "SF:$PWD/with_module/main.go"
+	succeeds 'a shard with a module' simrun hunt -j 1 -runs 2 -faults pause -shard 1/1 -shard-dir module-shards -coverage module.info \
+		sh -c 'SIMRUN_NODE=db ./in-module & sleep 5'
+	succeeds 'is merged' simrun merge -html merged.html module-shards
+	says 'with that call' 'changes files<td><code>os.Remove ' merged.html
+}
+
 other_code() {
 	local flags
 
@@ -98,10 +117,19 @@ other_code() {
 		passes "with $flags" ./other
 		lists 'the same functions never ran' '[.functions[].name | sub("\\..*"; "")] | sort' 'apply_retention print_usage remove_segment'
 	done
-	cc -g -O2 -o folded "$here/folded.c" || exit 1
-	passes 'with inlined functions' ./folded
-	lists 'none of them is named' '[.functions | length]' 0
-	lists 'but a removal that never ran is' '.calls | map(.name, .line)' "unlink $(grep -n 'unlink(' "$here/folded.c" | cut -d : -f 1)"
+	for flags in 'cc -O2' 'cc -O2 -flto -rdynamic' 'clang-22 -O2'; do
+		have "$flags" "${flags%% *}" || continue
+		$flags -g -w -o folded "$here/folded.c" || exit 1
+		passes "with functions that $flags folds away" ./folded
+		lists 'none of them is named' '[.functions[].name]' print_usage
+		lists 'but a removal that never ran is' '.calls | map(.name, .line)' "unlink $(grep -n 'unlink(' "$here/folded.c" | cut -d : -f 1)"
+	done
+	for flags in cc clang-22; do
+		have "$flags" "$flags" || continue
+		$flags -g -w -Dmain=unused -c -o folded.o "$here/folded.c" && $flags -g -pthread -o other broker.c folded.o || exit 1
+		passes "$flags without optimisation" ./other
+		lists 'folds nothing' '[.functions[].name | select(. == "limit")]' limit
+	done
 	if have 'Rust' rustc && rustc -C debuginfo=1 -o in-rust "$here/closure.rs"; then
 		passes 'in Rust' ./in-rust
 		lists 'a closure does not take the lines of its function' '[.functions[].name | sub(".*::"; "")]' print_usage
@@ -117,6 +145,7 @@ other_code() {
 
 if [ "${1-}" = long ]; then
 	other_code
+	go_modules
 	shards
 	lookups
 else
