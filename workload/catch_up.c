@@ -3,7 +3,8 @@
 bool awaits_stream(const struct workload *w, const json_t *request)
 {
 	/* A built-in client has no other way than the timeout to notice that its connection is dead. */
-	return w->host->checks_every_client && w->spec.client && request_is(request, "watch") &&
+	return w->host->checks_every_client && w->spec.client &&
+	       (request_is(request, "watch") || request_is(request, "poll")) &&
 	       (w->phase == PHASE_LOAD || w->phase == PHASE_CATCH_UP);
 }
 

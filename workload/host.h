@@ -61,8 +61,8 @@ struct workload_host {
 	/* Under a model that demands only the final state, the history gets the reads that show a lost write. */
 	bool records_loss;
 	/*
-	 * A client program's watch never times out, every client must catch up, and a type of request that has stopped
-	 * working is retried. The final reads go on for as long as they get further.
+	 * A client program's poll or watch never times out, every client must catch up, and a type of request that has
+	 * stopped working is retried. The final reads go on for as long as they get further.
 	 */
 	bool checks_every_client;
 	/* The run has a time limit of its own for the final phase, which therefore cannot be extended. */

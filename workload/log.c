@@ -117,6 +117,7 @@ static void log_completed(struct generator *g, const json_t *request, enum op_ou
 		position[i] = POSITION_UNKNOWN;
 	if (outcome != OUTCOME_OK)
 		return;
+	g->key[key].was_written |= request_is(request, "send");
 	if (request_is(request, "send"))
 		g->key[key].seen = json_integer_value(result);
 	else if (request_is(request, "poll"))
@@ -136,7 +137,7 @@ static json_t *log_final_write(struct generator *g)
 static int64_t key_behind(const struct generator *g, const int64_t *position, struct buf *what)
 {
 	for (int64_t key = 0; key < g->keys; key++) {
-		if (position[key] > g->key[key].seen)
+		if (position[key] > g->key[key].seen || !g->key[key].was_written)
 			continue;
 		if (what)
 			buf_addf(what, "the acknowledged message at offset %" PRId64 " of key %" PRId64,

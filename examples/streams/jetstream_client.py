@@ -17,13 +17,14 @@ import simrun
 
 NO_MESSAGE = 10037
 POLL_MAX = 10
+TIMEOUT_SECONDS = 10  # simrun does not end a poll that waits on a dead connection
 
 
 @functools.cache
 def connect(target: str) -> tuple[BinaryIO, str]:
     """Returns the connection to the server, and the subject on which it gets its answers."""
     host, port = target.split(":")
-    server = cast(BinaryIO, socket.create_connection((host, int(port))).makefile("rwb"))
+    server = cast(BinaryIO, socket.create_connection((host, int(port)), TIMEOUT_SECONDS).makefile("rwb"))
     inbox = f"_INBOX.{os.urandom(8).hex()}"
     server.write(f'CONNECT {{"verbose":false,"headers":true,"no_responders":true}}\r\nSUB {inbox} 1\r\n'.encode())
     return server, inbox

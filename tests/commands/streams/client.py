@@ -1,10 +1,10 @@
 """A client program of the workloads log and watch, whose processes share a file. Its argument selects a habit.
 
-blocks   from its third second on, a process never answers a watch
+blocks   from its third second on, a process never answers a poll or watch
 deaf     from then on, every process but the first gets nothing new
-exits    from then on, a process exits instead of answering a watch
+exits    from then on, a process exits instead of answering one
 renews   from then on, the second process answers that it has dropped its connections
-late     a process needs ten seconds for its first watch
+late     a process needs ten seconds for its first one after that second
 lags     every other poll or watch returns nothing
 slow     a poll takes 200 ms
 """
@@ -18,7 +18,7 @@ import time
 
 HABIT = sys.argv[1]
 BORN = time.monotonic()
-reads = itertools.count()
+reads, late_reads = itertools.count(), itertools.count()
 
 
 def is_silent() -> bool:
@@ -28,7 +28,7 @@ def is_silent() -> bool:
         sys.exit(1)
     if HABIT == "blocks" and is_old:
         time.sleep(1e6)
-    if HABIT == "late" and not number:
+    if HABIT == "late" and is_old and not next(late_reads):
         time.sleep(10)
     if HABIT == "slow":
         time.sleep(0.2)

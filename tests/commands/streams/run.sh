@@ -115,12 +115,12 @@ with_client() { # STATUS NAME HABIT WORKLOAD [OPTION...]
 part_clients() {
 	local config=() name
 	have 'clients that fall behind' /usr/bin/python3 || return
-	with_client 1 'a watcher that blocks for ever fails' blocks watch
-	says 'the failure says so' 'still lacks the acknowledged change.*still open'
-	with_client 0 'one that exits instead is replaced' exits watch
-	with_client 0 'a late one passes' late watch -for 12s -min-ops 2 -within 60s
-	equal 'and is kept' "$(jq -s 'map(select(.type == "info")) | length' "$history")" 0
 	for name in watch log; do
+		with_client 1 "$name: a client that blocks for ever fails" blocks "$name"
+		says "$name: the failure says so" 'still lacks .*still open'
+		with_client 0 "$name: one that exits instead is replaced" exits "$name"
+		with_client 0 "$name: a late one passes" late "$name" -for 5s -min-ops 2 -within 60s
+		equal "$name: and is kept" "$(jq -s 'map(select(.type == "info")) | length' "$history")" 0
 		with_client 1 "$name: a client that gets nothing new fails" deaf "$name"
 		with_client 1 "$name: so does one that only renews its connections" renews "$name"
 		says "$name: although another client reads everything" 'a client of .* still lacks the acknowledged'
