@@ -24,10 +24,10 @@ static json_t *register_write(struct generator *g, int64_t key)
 	return json_pack("{sssIsI}", "type", "write", "key", (json_int_t)key, "value", (json_int_t)++g->last_value);
 }
 
-static json_t *register_cas(struct generator *g, int64_t key)
+static json_t *register_cas(struct generator *g, int64_t key, int64_t from)
 {
-	return json_pack("{sssIsIsI}", "type", "cas", "key", (json_int_t)key, "from", (json_int_t)g->key[key].seen,
-			 "to", (json_int_t)++g->last_value);
+	return json_pack("{sssIsIsI}", "type", "cas", "key", (json_int_t)key, "from", (json_int_t)from, "to",
+			 (json_int_t)++g->last_value);
 }
 
 static json_t *register_probe(struct generator *g)
@@ -44,7 +44,8 @@ static json_t *register_generate(struct generator *g)
 		return register_read(key);
 	if (!g->with_cas || !seen || rng_below(&g->rng, 2))
 		return register_write(g, key);
-	return register_cas(g, key);
+	/* No write has the value 0. Otherwise only a race would show a store that swaps without comparing. */
+	return register_cas(g, key, g->cas_until_wrong && !--g->cas_until_wrong ? 0 : seen);
 }
 
 static json_t *register_result(const json_t *request, const json_t *value)
@@ -57,6 +58,10 @@ static void register_completed(struct generator *g, const json_t *request, enum 
 {
 	const int64_t key = json_number_at(request, "key");
 
+	if (outcome == OUTCOME_FAILED && request_is(request, "cas"))
+		g->cas_until_wrong = 0;
+	if (outcome != OUTCOME_OK && key == g->unused_key && request_is(request, "cas"))
+		g->key[key].seen = 0;
 	if (outcome != OUTCOME_OK)
 		return;
 	if (request_is(request, "read"))
@@ -91,9 +96,12 @@ static bool register_lacks(const struct generator *g, const json_t *results, str
 	return true;
 }
 
+/* Returns a cas of a key that no other client changes. After one has failed, a write first makes the value known. */
 static json_t *register_retry(struct generator *g, const char *type)
 {
-	return register_cas(g, g->unused_key);
+	const int64_t seen = g->key[g->unused_key].seen;
+
+	return seen ? register_cas(g, g->unused_key, seen) : register_write(g, g->unused_key);
 }
 
 static void register_track(struct generator *g, int64_t process, const json_t *request, enum op_outcome outcome,

@@ -8,16 +8,16 @@ const char *type_or_read(const json_t *request)
 	return request_only_reads(request) ? "read" : request_type(request);
 }
 
-/* Notes whether the type still works. A cas that finds another value does, and a shell command can fail in no other
- * way. */
+/*
+ * Notes whether the last request of the type was ok. A cas that reports another value is retried too, because a broken
+ * store may say so of every cas.
+ */
 static void note_answered(struct workload *w, const json_t *request, const struct answer *answer)
 {
 	const bool ok = answer->outcome == OUTCOME_OK;
-	const bool finds_other_value = request_is(request, "cas") && answer->outcome == OUTCOME_FAILED &&
-				       (answer->is_conflict || w->spec.command[SHELL_CAS]);
 
 	if (ok || json_object_get(w->answered, request_type(request)))
-		json_object_set_new(w->answered, request_type(request), json_boolean(ok || finds_other_value));
+		json_object_set_new(w->answered, request_type(request), json_boolean(ok));
 }
 
 /* A correct store refuses a cas, and a dequeue from an empty queue does not show that one can take an element. */
