@@ -37,14 +37,14 @@ stopped='liveness: no target accepts a write'
 part_register() {
 	local model
 	expect register pass none
-	expect register $invalid drops denies stale invents
-	expect 'register -clients 1' $invalid always-swaps
+	expect register "$invalid" drops denies stale invents
+	expect 'register -clients 1' "$invalid" always-swaps
 	expect register "$behind" replica
 	expect register 'liveness: a type of request no longer works' never-swaps
 	expect register "$stopped" stops
 	for model in register kv causal-register; do
 		expect "register -model $model" pass none
-		expect "register -model $model" $invalid drops denies stale invents
+		expect "register -model $model" "$invalid" drops denies stale invents
 	done
 	expect 'register -model causal-register' "$behind" replica
 }
@@ -53,7 +53,7 @@ part_kv() {
 	local model
 	for model in register kv; do
 		expect "kv -model $model" pass none
-		expect "kv -model $model" $invalid drops denies stale keeps-keys
+		expect "kv -model $model" "$invalid" drops denies stale keeps-keys
 	done
 	expect kv 'assert: a read returns a damaged value' truncates
 	expect kv "assert: a read returns another key's value" other-key
@@ -63,13 +63,13 @@ part_kv() {
 
 part_set() {
 	expect set pass none
-	expect set $invalid drops denies twice stale invents
+	expect set "$invalid" drops denies twice stale invents
 	expect set "$stopped" stops
 	expect 'set -model set-full' pass stale
-	expect 'set -model set-full' $invalid drops denies twice invents
+	expect 'set -model set-full' "$invalid" drops denies twice invents
 	expect 'set -model set-full' "$behind" replica
 	expect 'set -model set-final' pass twice
-	expect 'set -model set-final' $invalid drops denies
+	expect 'set -model set-final' "$invalid" drops denies
 	expect 'set -model set-final' "$unwritten" invents
 	expect 'set -model set-final' "$behind" replica
 }
@@ -78,29 +78,29 @@ part_counter() {
 	local model
 	for model in counter counter-bounds; do
 		expect "counter -model $model" pass none
-		expect "counter -model $model" $invalid drops denies twice stale invents
+		expect "counter -model $model" "$invalid" drops denies twice stale invents
 	done
 	expect counter "$stopped" stops
 	expect 'counter -model counter-final' pass none
-	expect 'counter -model counter-final' $invalid drops denies twice
+	expect 'counter -model counter-final' "$invalid" drops denies twice
 	expect 'counter -model counter-final' "$unwritten" invents
 	expect 'counter -model counter-final' "$behind" replica
 }
 
 part_queue() {
 	expect queue pass none
-	expect queue $invalid drops denies denies-dequeue invents twice redelivers reorders hides
+	expect queue "$invalid" drops denies denies-dequeue invents twice redelivers reorders hides
 	expect queue "$stopped" stops
-	expect 'queue -model total-queue' $invalid drops denies denies-dequeue invents
+	expect 'queue -model total-queue' "$invalid" drops denies denies-dequeue invents
 	expect 'queue -model total-queue' pass twice redelivers reorders hides
 }
 
 part_transactions() {
 	local name
 	for name in list-append rw-register; do
-		expect $name pass none
-		expect $name isolation stale
-		expect $name "$stopped" stops
+		expect "$name" pass none
+		expect "$name" isolation stale
+		expect "$name" "$stopped" stops
 		expect "$name -consistency serializable" pass stale
 		expect "$name -consistency serializable" isolation write-skew
 		expect "$name -consistency snapshot-isolation" pass write-skew
@@ -132,7 +132,7 @@ part_bank() {
 
 part_ids() {
 	expect ids pass none
-	expect ids $invalid repeats
+	expect ids "$invalid" repeats
 	expect ids "$stopped" stops
 }
 
