@@ -256,6 +256,8 @@ const char *draft_add_fault(struct draft *d, const struct chosen_fault *f)
 
 	ENSURE(d->profile->targets[f->kind] >> f->node & 1);
 	spec.may_exhaust_client = f->may_exhaust_client ?: f->at_clients ? EXHAUSTS_AT_LINK : EXHAUSTS_NO_CLIENT;
+	if (!spec.may_exhaust_client && f->kind == kind_named("power") && (d->profile->dependencies >> f->node & 1))
+		spec.may_exhaust_client = EXHAUSTS_BY_LOSS;
 	snprintf(spec.id, sizeof spec.id, "%s", exhaustion_name(spec.may_exhaust_client));
 	d->nadded++;
 	d->restarts_left -= may_restart_node(f->kind);

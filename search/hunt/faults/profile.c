@@ -235,8 +235,11 @@ static void find_targets(struct profile *p, unsigned kind, const struct fault_co
 		const bool is_target = pinned >= 0 && set->param[pinned].set
 					       ? !strcmp(set->param[pinned].lo.text, n->name)
 					       : kind_set_has(n->kinds, kind);
+		/* A run does not record a dependency's writes, so one that the user has named is assumed to have files.
+		 */
+		const bool may_have_files = n->is_dependency && kind == kind_named("power");
 
-		if (is_target && (meets_need_of_kind(p, kind, i) || is_asked_for))
+		if (is_target && (meets_need_of_kind(p, kind, i) || is_asked_for || may_have_files))
 			p->targets[kind] |= 1ull << i;
 	}
 	if (p->targets[kind] && p->seen.run.last_ns > p->seen.run.first_ns)

@@ -586,15 +586,19 @@ static void describe_links(const struct mover *mv, struct hunt_scope *scope)
 	map_clear(&known);
 }
 
+/* Adds the first link that can get only brief silences to what is not tested. Other links may have had long ones. */
 static void describe_silence(const struct mover *mv, struct hunt_scope *scope)
 {
+	const struct observed_node *nodes = mv->h->profile.seen.node;
+
 	if (!allows_form(mv, MOVE_SILENCE_BEYOND))
 		return;
-	for (size_t i = 0; i < mv->classes.n; i++)
-		if (move_is_possible(mv, &mv->classes.v[i], MOVE_SILENCE) &&
-		    !move_is_possible(mv, &mv->classes.v[i], MOVE_SILENCE_BEYOND)) {
-			strvec_add(&scope->untested,
-				   "connections that stay silent during the recovery (-faults lasts=beyond-quiet)");
+	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++)
+		if (move_is_possible(mv, cls, MOVE_SILENCE) && !move_is_possible(mv, cls, MOVE_SILENCE_BEYOND)) {
+			strvec_addf(&scope->untested,
+				    "some connections that stay silent during the recovery, such as from %s to %s "
+				    "(-faults lasts=beyond-quiet)",
+				    nodes[cls->messages[0]->place.from].name, nodes[cls->messages[0]->place.to].name);
 			return;
 		}
 }

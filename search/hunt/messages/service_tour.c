@@ -112,22 +112,39 @@ static int64_t longest_downtime_ns(const struct hunt_context *h)
 							  : longest_allowed_outage_ns(h);
 }
 
+/* Returns the node that -faults has named for power losses, or NULL. */
+static const char *named_for_power(const struct hunt_context *h)
+{
+	const unsigned power = kind_named("power");
+
+	return h->options->faults.kind[power]
+		.param[fault_param_index(&fault_kinds[power], "node", strlen("node"))]
+		.lo.text;
+}
+
+/* Returns whether the node is a dependency, and the options allow it a power loss. */
+static bool options_allow_loss(const struct hunt_context *h, unsigned node)
+{
+	const struct fault_config *options = &h->options->faults;
+	const struct observed_node *n = &h->profile.seen.node[node];
+	const struct fault_setting *set = &options->kind[kind_named("power")];
+
+	if (!n->is_dependency || !hunt_may_use(h, "power") || !profile_options_allow(options, kind_named("power")) ||
+	    set->path || set->calls)
+		return false;
+	if (named_for_power(h))
+		return !strcmp(named_for_power(h), n->name);
+	return kind_set_has(n->kinds, kind_named("crash")) && (set->on || !options->kind[kind_named("crash")].off);
+}
+
 /*
  * Returns whether the dependency may lose power. One that never syncs is probably a mock, and is skipped unless -faults
  * names it.
  */
 static bool may_lose_data(const struct mover *mv, unsigned node)
 {
-	const unsigned power = kind_named("power");
-	const struct observed_node *n = &mv->h->profile.seen.node[node];
-	const struct fault_setting *set = &mv->h->options->faults.kind[power];
-	const char *named = set->param[fault_param_index(&fault_kinds[power], "node", strlen("node"))].lo.text;
-
-	return n->is_dependency && !mv->toured[node].has_not_recovered && hunt_may_use(mv->h, "power") &&
-	       profile_options_allow(&mv->h->options->faults, power) && !set->path && !set->calls &&
-	       (named ? !strcmp(named, n->name)
-		      : n->syncs && kind_set_has(n->kinds, kind_named("crash")) &&
-				(set->on || !mv->h->options->faults.kind[kind_named("crash")].off));
+	return options_allow_loss(mv->h, node) && !mv->toured[node].has_not_recovered &&
+	       (named_for_power(mv->h) || mv->h->profile.seen.node[node].syncs);
 }
 
 bool tour_allows(const struct mover *mv, const struct message_class *cls, enum move move)
@@ -185,13 +202,40 @@ void tour_learn(struct mover *mv, struct message_class *cls, const struct plan_e
 	cls->tries[MOVE_LONG_OUTAGE] = 0;
 }
 
+/* Returns why the tour gives no power loss to a dependency that may have been sent data to store, or else NULL. */
+static const char *why_loss_is_skipped(const struct mover *mv, unsigned node)
+{
+	const struct hunt_context *h = mv->h;
+	bool has_write = false, has_unknown_request = false;
+
+	if (h->focus || h->profile.replicas || named_for_power(h) || !options_allow_loss(h, node))
+		return nullptr;
+	for (const struct message_class *cls = mv->classes.v; cls < mv->classes.v + mv->classes.n; cls++) {
+		const struct sent_message *m = cls->messages[0];
+
+		if (cls->role != MESSAGE_REQUEST || m->place.to != node)
+			continue;
+		has_write |= cls->takes_effect != nullptr;
+		has_unknown_request |= m->view.lacks_decoder || m->view.opacity;
+	}
+	if (!h->profile.seen.node[node].syncs)
+		return has_write || has_unknown_request ? "it did not sync in the run without faults" : nullptr;
+	return !has_write && has_unknown_request ? "simrun cannot recognise its writes" : nullptr;
+}
+
 void tour_describe(const struct mover *mv, struct hunt_scope *scope)
 {
 	for (size_t i = 0; i < mv->h->profile.seen.run.nnodes; i++) {
 		const char *name = mv->h->profile.seen.node[i].name;
 		const size_t known = scope->untested.n;
+		const char *why_skipped = why_loss_is_skipped(mv, (unsigned)i);
 		char endured[32];
 
+		if (why_skipped)
+			strvec_addf(
+				&scope->untested,
+				"the loss of unsynced data in `%s` (%s; if it stores data, add -faults +power:node=%s)",
+				name, why_skipped, name);
 		duration_print(mv->toured[i].endured_ns / NS_PER_S * NS_PER_S, endured, sizeof endured);
 		if (mv->toured[i].endured_ns)
 			strvec_addf(&scope->untested, "longer outages of `%s` (the test gave up after %s)", name,

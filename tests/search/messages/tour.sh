@@ -26,7 +26,10 @@ settings() {
 	answers 0 'simrun quiet waits for a fault with quiet=wait' '^waited 6[01]$' simrun "${down[@]}" sh -c "$(service : "$elapsed")"
 	test=$(service : './till 1 "GET /till"; ./till 9')
 	answers 0 'request= selects a request by its name' 'attempt 2' simrun -fault 'lost-message:request=POST /charges' sh -c "$test"
-	exits 129 'it is a trigger of its own' simrun -fault 'crash:request=POST /charges,output=x' true
+	test=$(service : 'SIMRUN_NODE=worker sh -c "./till 1 && : >done; sleep 9" & sleep 5; ./till 1 "GET /done"')
+	answers 1 "the debugger gets the client whose request was hit" '^  debug: +simrun replay -gdb worker ' \
+		simrun -dependency db -fault 'lost-message:request=POST /charges,on=worker,peer=db' sh -c "$test"
+	exits 129 'request= is a trigger of its own' simrun -fault 'crash:request=POST /charges,output=x' true
 }
 
 order() {
@@ -59,7 +62,10 @@ lost_data() {
 	says 'the find names the write' 'acknowledged .{1,2}POST /charges' "$work/finds.json"
 	succeeds 'not with -faults -power' "${hunt[@]}" -faults -power -runs 10 sh -c "$(service sync "$test")"
 	succeeds 'one that never syncs is skipped' "${hunt[@]}" -runs 10 sh -c "$(service : "$test")"
-	exits 1 'unless it is to restart empty' "${hunt[@]}" -faults +power:node=db,disk=wipe -runs 10 -until-fail -shrink 0 sh -c "$(service : "$test")"
+	says 'which the pass says' 'not tested: the loss of unsynced data in `db` .it did not sync.* -faults \+power:node=db'
+	exits 1 'that option also works without a decoder' "${hunt[@]}" -faults power:node=db,policy=all-lost -runs 10 -until-fail \
+		-shrink 0 sh -c "$(service : './till 999 "?"; sleep 9; simrun quiet 1h; sleep 9; [ -e charged ]')"
+	exits 1 'a dependency can restart empty' "${hunt[@]}" -faults +power:node=db,disk=wipe -runs 10 -until-fail -shrink 0 sh -c "$(service : "$test")"
 	succeeds 'one that does not restart gives no verdict' "${hunt[@]}" -runs 10 sh -c "$(service "$fragile" "$test")"
 	says 'in that run' 'did not recover from its power loss' "$work/runs.json"
 }
