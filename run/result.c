@@ -311,7 +311,7 @@ static void set_verdict_facts(json_t *j, const struct run_result *r)
 		json_object_set_new(j, "keeps_exiting", json_true());
 	if (r->guessed_exit)
 		json_object_set_new(j, "guessed_exit", json_true());
-	if (r->requested_exits.len && r->cls != CLASS_PASS)
+	if (r->requested_exits.len && (r->cls != CLASS_PASS || r->matched_output))
 		json_object_set_new(j, "requested_exits", json_lines(&r->requested_exits));
 	if (r->guessed_hang)
 		json_object_set_new(j, "guessed_hang", json_true());

@@ -346,6 +346,8 @@ bool read_node_exception(const struct printed *p, size_t at, const struct captur
 	}
 	symptom_set_frame(s, "", m.group[1], m.group[2]);
 	SYMPTOM_SET(s->message, printed_at(p, message));
+	if (strstr(printed_at(p, carets - 1), "// Unhandled 'error' event")) /* it says that a listener is missing */
+		symptom_quote(s, printed_at(p, carets - 1));
 	symptom_quote(s, printed_at(p, message));
 	read_node_frames(p, message, at, s);
 	if (text_matches(m.group[1], "^node:", NULL) && !s->shown.has_frame &&

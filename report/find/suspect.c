@@ -152,6 +152,30 @@ static const char *node_cut_off(const json_t *events)
 	return json_string_value(json_object_get(first_wait(events, NULL, true), "node"));
 }
 
+/*
+ * Returns the node under test, other than the driver, whose messages to or from a dependency all the faults have hit;
+ * or NULL. The driver's check then only sees what that node has made of them.
+ */
+static const char *hit_client_of_dependency(const struct evidence_of_find *e)
+{
+	const char *client = NULL;
+
+	plan_each(entry, e->plan) {
+		const char *from = entry->spec.on, *to = entry->spec.peer, *own;
+
+		if (!plan_mattered(entry))
+			continue;
+		if (!(entry->spec.kind->flags & KIND_MESSAGE) || !from || !to ||
+		    is_dependency(e, from) == is_dependency(e, to))
+			return NULL;
+		own = is_dependency(e, from) ? to : from;
+		if (!strcmp(own, "driver") || strpbrk(own, "+,|>*:") || (client && strcmp(client, own) != 0))
+			return NULL;
+		client = own;
+	}
+	return client;
+}
+
 static const char *suspect_node(const struct find_record *f, const struct evidence_of_find *e)
 {
 	const json_t *symptom = f->failure.symptom;
@@ -163,6 +187,8 @@ static const char *suspect_node(const struct find_record *f, const struct eviden
 	if (strcmp(json_text_at(symptom, "source"), "checker") != 0) {
 		if (*node && strcmp(node, "driver") != 0)
 			return node;
+		if (f->failure.cls != CLASS_CRASH && !node_of_race(&f->causes) && hit_client_of_dependency(e))
+			return hit_client_of_dependency(e);
 		if (*json_text_at(symptom, "location") || (program && !is_shell(program)) || has_own_client(e->events))
 			return *node ? node : node_of_race(&f->causes) ?: first_node(e->run);
 	}

@@ -21,6 +21,8 @@ static bool had_effect(const struct fault *f)
 	for (int i = 0; i < EFFECTS; i++)
 		if (total.effect[i])
 			return true;
+	if (f->spec.kind->flags & KIND_GRACEFUL) /* the node has got the signal, even if the run ended before the node */
+		return f->applied > 0;
 	return (f->spec.kind->flags & (KIND_NO_FAULT | KIND_GENERATOR)) == KIND_NO_FAULT;
 }
 

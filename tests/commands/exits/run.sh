@@ -43,6 +43,13 @@ signals() {
 	capture simrun hunt -j 1 -runs 1 -shrink 0 -json find.json sh -c "$(trapping TERM) & sleep 1; kill \$!; sleep 1; exit 1"
 	equal 'an exit on request is recorded' "$? $(jq -c 'select(.verdict) | .requested_exits' find.json)" '1 ["db"]'
 	silent 'and the find does not blame it' 'db exited'
+	answers 0 'a search for output finds what the shutdown prints' '^output matched' simrun hunt -j 1 -runs 1 -shrink 0 \
+		-until-output bye sh -c "$(trapping TERM) & SIMRUN_NODE=b sh -c 'trap \"sleep 1; echo bye; exit\" TERM; sleep 9 & wait' & sleep 1"
+	silent 'and does not blame the shutdown' 'nothing restarted it'
+	capture simrun -seed 1 -faults none -fault stop:node=db,at=1s \
+		sh -c "SIMRUN_NODE=db sh -c 'trap \"simrun fail stopped\" TERM; sleep 9 & wait' & sleep 2"
+	equal 'a stop whose handler fails the run has had an effect' \
+		"$(jq -c '[.faults[] | .without_effect // false]' .simrun/seed-1/plan.json)" '[false]'
 }
 
 checks() {
