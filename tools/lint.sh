@@ -107,6 +107,7 @@ parsers='search/(flaky/runners/[a-z]*|flaky/results/job_log|hunt/messages/words|
 parsers+='|run/line_store|symptom/(digest|exception|outage|retries|runtimes|test_runners)|adapters/gdb/files|tracer/(debug/dead_end|doctor/host_facts)'
 parsers+='|cli/starter/script_variables|masking/dotenv|tracer/debug/v8/source|workload/wire/postgres_message'
 parsers+='|tracer/process/program_name|search/explain/finds/find_sites' # a shell's script, and a trigger's expression
+parsers+='|binary/lines'                   # a compiler's name and options
 parsers+='|store/migrate/(migrate|events)' # the sentences of older files
 parsers+='|symptom/failure'                # the keys of symptoms, which released formats fix
 clean 'text: no source looks for a phrase; give the fact a member' \
