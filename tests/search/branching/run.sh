@@ -172,7 +172,7 @@ sleep 1
 simrun setup-complete
 sleep 6
 END
-	exits 0 'a long start-up' simrun hunt -c setup.json -runs 12 -snapshots stats -v sh once.sh
+	exits 0 'a long start-up' simrun hunt -c setup.json -runs 12 -disk ext4 -snapshots stats -v sh once.sh
 	read_stats
 	holds 'a long start-up: is executed at most twice' 'branches >= 10'
 	says 'a long start-up: once for each seed' "under new seeds in $((12 - ${branches:-0})) of 12 runs"
@@ -185,7 +185,7 @@ SIMRUN_NODE=n1 sh -c 'while :; do echo x >>log; sleep 1; done' &
 simrun setup-complete
 for i in 1 2 3 4 5 6 7 8 9 10; do dd if=/dev/zero of=/dev/null bs=1 count=400 2>/dev/null; sleep 1; done
 END
-	exits 0 'late faults' simrun hunt -c setup.json -runs 10 -check -snapshots stats sh steady.sh
+	exits 0 'late faults' simrun hunt -c setup.json -runs 10 -disk ext4 -check -snapshots stats sh steady.sh
 	branched 'late faults' 40 15
 }
 

@@ -60,7 +60,7 @@ two_jobs() {
 
 all_faults() {
 	local script='SIMRUN_NODE=a ./server serve 7001 2100 & ./server ask 7001 10' length own
-	succeeds 'default faults' simrun hunt -v -j 1 -runs 12 -check -snapshots stats -json all.json sh -c "$script"
+	succeeds 'default faults' simrun hunt -v -j 1 -runs 12 -disk ext4 -check -snapshots stats -json all.json sh -c "$script"
 	read -r length own < <(sed -n 's/^  start-up (the first \([0-9]*\) of .* new seeds in \([0-9]*\) of .*/\1 \2/p' "$out_file")
 	holds 'default faults: every run that shares a start-up is a branch' "$(branches) >= 12 - ${own:-0} && $(branches) >= 6"
 	holds 'default faults: new start-ups after the first take at most a fifth of the syscalls' \
