@@ -320,7 +320,7 @@ static void init_kernel(struct sim *s)
 	s->kern.root_has_more_caps = run_has(s->cfg, BEHAVIOUR_HOLES_AND_INODE_FLAGS);
 	s->kern.checks_capabilities = run_has(s->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES);
 	s->kern.waits_skip_zombies = run_has(s->cfg, BEHAVIOUR_LINK_COUNTS_AND_CAPABILITIES);
-	s->kern.open_files = s->cfg->open_files;
+	s->kern.open_files = s->cfg->open_files ?: tool_workload_open_files(s->cfg);
 	s->boot_ns = s->kern.clock.now_ns;
 	s->kern.proc_doomed = on_doomed;
 	s->kern.event = on_kern_event;

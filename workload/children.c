@@ -20,7 +20,7 @@ static const struct child empty = {.pidfd = -1, .in = {-1, -1}, .out = {-1, -1}}
 
 void children_init(struct children *all, struct workload_host *host, size_t n)
 {
-	*all = (struct children){.host = host, .v = xnewn(struct child, n), .n = n};
+	*all = (struct children){.host = host, .v = xnewn(struct child, n), .n = n, .output_max = OUTPUT_MAX};
 	for (size_t i = 0; i < n; i++)
 		all->v[i] = empty;
 }
@@ -165,6 +165,11 @@ static struct workload_syscall write_of(struct workload_host *host, int fd, cons
 	return (struct workload_syscall){SYS_write, {(uint64_t)fd, host->memory, n}};
 }
 
+static bool has_writable_input(const struct child *child)
+{
+	return child->input.len && !child->is_input_full;
+}
+
 /* Returns false if the child needs no syscall now. */
 static bool work_for(struct children *all, struct child *child, struct workload_syscall *call)
 {
@@ -186,11 +191,11 @@ static bool work_for(struct children *all, struct child *child, struct workload_
 		*call = (struct workload_syscall){SYS_wait4, {(uint64_t)child->pid, memory}};
 		return true;
 	case CHILD_RUNS:
-		if (child->input.len)
+		if (has_writable_input(child))
 			*call = write_of(all->host, child->in[1], &child->input);
 		else
 			*call = (struct workload_syscall){SYS_read, {(uint64_t)child->out[0], memory, READ_SIZE}};
-		return child->input.len || child->readable;
+		return has_writable_input(child) || child->readable;
 	default:
 		return false;
 	}
@@ -212,12 +217,13 @@ bool children_work(struct children *all, struct workload_syscall *next)
 
 /*
  * Each child has two entries: the descriptor that becomes readable when it ends, and its output. The kernel polls them
- * in this order, so it cannot report the end without the last output.
+ * in this order, so it cannot report the end without the last output. The full input pipes follow.
  */
 void children_wait(struct children *all, int64_t ns, struct workload_syscall *next)
 {
 	const struct timespec timeout = {ns / NS_PER_S, ns % NS_PER_S};
-	const uint64_t memory = all->host->memory, entries = 2 * all->n;
+	const uint64_t memory = all->host->memory;
+	uint64_t entries;
 	struct buf block = {0};
 
 	for (size_t i = 0; i < all->n; i++) {
@@ -225,6 +231,10 @@ void children_wait(struct children *all, int64_t ns, struct workload_syscall *ne
 
 		buf_add(&block, pair, sizeof pair);
 	}
+	for (size_t i = 0; i < all->n; i++)
+		if (all->v[i].is_input_full)
+			buf_add(&block, &(struct pollfd){all->v[i].in[1], POLLOUT, 0}, sizeof(struct pollfd));
+	entries = block.len / sizeof(struct pollfd);
 	buf_add(&block, &timeout, sizeof timeout);
 	all->host->put(all->host, block.data, block.len);
 	buf_clear(&block);
@@ -243,6 +253,7 @@ static void after_wait(struct children *all)
 	for (size_t i = 0; i < all->n; i++) {
 		struct child *child = &all->v[i];
 
+		child->is_input_full = false; /* the next write finds out */
 		child->readable = entry[2 * i + 1].revents != 0;
 		if (entry[2 * i].revents && !child->readable) {
 			/* It may have left processes behind, and its id is safe to use only until it is reaped. */
@@ -262,7 +273,7 @@ static void after_read(struct children *all, struct child *child, size_t n)
 	}
 	all->host->get(all->host, buf_reserve(&child->output, n), n);
 	child->output.len += n;
-	if (child->output.len > OUTPUT_MAX)
+	if (child->output.len > all->output_max)
 		end_child(all, child, EMSGSIZE);
 }
 
@@ -310,7 +321,9 @@ void children_result(struct children *all, int64_t result)
 {
 	if (result == -EINTR && all->last.nr != SYS_close)
 		return; /* nothing has changed, so the same syscall is due again */
-	if (all->last_for && result < 0)
+	if (all->last_for && result == -EAGAIN && all->last.nr == SYS_write && all->host->waits_for_pipe)
+		all->last_for->is_input_full = true;
+	else if (all->last_for && result < 0)
 		end_child(all, all->last_for, (int)-result);
 	else if (all->last_for)
 		after_success(all, all->last_for, result);

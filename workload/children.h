@@ -27,6 +27,7 @@ struct child {
 	char *path;
 	struct strvec argv, env;
 	bool takes_input, readable;
+	bool is_input_full; /* its pipe has had no room for the rest of `input` */
 	int pid, pidfd, in[2], out[2];
 };
 
@@ -34,6 +35,7 @@ struct children {
 	struct workload_host *host;
 	struct child *v;
 	size_t n;
+	size_t output_max; /* a child is ended if its output grows beyond this; the caller may raise it */
 	struct buf chores; /* of struct workload_syscall: they come first, and their results do not matter */
 	struct buf report; /* for the workload's own standard output */
 	struct workload_syscall last;

@@ -2,7 +2,7 @@
 
 #include "base/mem.h"
 #include "vclock/clock.h"
-#include "workload/load.h"
+#include "workload/sizes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,7 +12,7 @@ static const int64_t large_write_interval_ns = 20 * NS_PER_MS, small_write_inter
 static const int64_t longest_cheap_age_ns = 24 * 3600 * NS_PER_S;
 
 enum {
-	TRIES_PER_TARGET = 4, /* the fill ends after so many failed writes in a row at each target */
+	TRIES_PER_TARGET = 4,  /* the fill ends after so many failed writes in a row at each target */
 	IDLE_STEP_DIVISOR = 8, /* the idle time then grows by this fraction between two looks at its cost */
 };
 
@@ -21,6 +21,8 @@ static void set_stage(struct workload *w, enum fill_stage stage)
 {
 	w->fill.stage = stage;
 	w->fill.length_ns = w->now_ns - w->fill_start_ns;
+	if (stage == FILL_WRITES)
+		w->fill.writing_ns = w->fill.length_ns;
 	if (w->host->fill_progressed)
 		w->host->fill_progressed(w->host, &w->fill);
 }
@@ -39,18 +41,20 @@ static bool is_too_costly(const struct workload *w, uint64_t most_calls)
 
 static void end_fill(struct workload *w, enum fill_stage stage)
 {
+	w->generator.is_filling = false;
 	set_stage(w, stage);
-	begin_load(w);
+	begin_idle_connections(w);
 }
 
 void begin_fill(struct workload *w)
 {
 	if (w->spec.fill <= 0) {
-		begin_load(w);
+		begin_idle_connections(w);
 		return;
 	}
 	ENSURE(w->kind->fill && (w->spec.age_ns != AGE_WHILE_CHEAP || w->host->calls));
 	enter(w, PHASE_FILL);
+	w->generator.is_filling = true;
 	w->fill_start_ns = w->now_ns;
 	set_stage(w, FILL_WRITES);
 }
@@ -59,7 +63,7 @@ json_t *next_fill_request(struct workload *w)
 {
 	w->fill.writes = w->generator.filled + 1;
 	set_stage(w, FILL_WRITES);
-	return w->kind->fill(&w->generator);
+	return sizes_enlarge(w, w->kind->fill(&w->generator));
 }
 
 /* Gives the next target a try, or ends the fill if all have failed often enough. The run then goes on to the load. */
@@ -78,16 +82,20 @@ static void after_failed_write(struct workload *w, const struct client *client)
 }
 
 /* One write is open at a time, so the store gets them in the same order under every seed. */
-void after_fill_request(struct workload *w, const struct client *client, const struct answer *answer)
+void after_fill_request(struct workload *w, const struct client *client, const json_t *request,
+			const struct answer *answer)
 {
+	const bool is_large = w->kind->has_texts || sizes_is_large(w, request);
+
 	if (answer->outcome != OUTCOME_OK) {
 		after_failed_write(w, client);
 		return;
 	}
+	w->fill.accepted_bytes += sizes_bytes_of(w, request);
 	w->fill_failures = 0;
 	w->pause_ns = 0;
 	w->client[w->turn % w->targets.n].next_ns =
-		client->sent_ns + (w->kind->has_texts ? large_write_interval_ns : small_write_interval_ns);
+		client->sent_ns + (is_large ? large_write_interval_ns : small_write_interval_ns);
 	if (++w->generator.filled < w->spec.fill && !is_too_costly(w, CHEAP_FILL_CALLS))
 		return;
 	enter(w, PHASE_IDLE);

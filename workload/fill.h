@@ -7,11 +7,12 @@
 
 #include "workload/state.h"
 
-/* Begins the fill, or the load if there is no fill. */
+/* Begins the fill, or goes on towards the load if there is no fill. */
 void begin_fill(struct workload *w);
 json_t *next_fill_request(struct workload *w);
-void after_fill_request(struct workload *w, const struct client *client, const struct answer *answer);
-/* Begins the load if the store has idled for long enough, and otherwise sets the time of the next call. */
+void after_fill_request(struct workload *w, const struct client *client, const json_t *request,
+			const struct answer *answer);
+/* Goes on towards the load if the store has idled for long enough, and otherwise sets the time of the next call. */
 void continue_idling(struct workload *w);
 
 #endif

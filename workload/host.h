@@ -65,6 +65,8 @@ struct workload_host {
 	 * stopped working is retried. The final reads go on for as long as they get further.
 	 */
 	bool checks_every_client;
+	/* A request waits for room in the pipe of a client program. Otherwise a full pipe ends the client. */
+	bool waits_for_pipe;
 	/* The run has a time limit of its own for the final phase, which therefore cannot be extended. */
 	bool limits_final_phase;
 	/* If not 0, it is in the names of the built-in clients' keys, because the store may have those of earlier runs.

@@ -66,7 +66,7 @@ static json_t *log_generate(struct generator *g)
 		return log_send(g, key);
 	if (has_commits(g) && (*position == POSITION_UNKNOWN || choice < RESTART_PERCENT))
 		return log_list(key);
-	*position = MAX(*position, (int64_t)0);
+	*position = MAX(*position, g->key[key].large_fill_end);
 	if (has_commits(g) && choice < RESTART_PERCENT + COMMIT_PERCENT && *position > g->key[key].committed_end) {
 		g->key[key].committed_end = *position;
 		return keyed_request("commit_offsets", key, "offset", *position - 1);
@@ -118,6 +118,9 @@ static void log_completed(struct generator *g, const json_t *request, enum op_ou
 	if (outcome != OUTCOME_OK)
 		return;
 	g->key[key].was_written |= request_is(request, "send");
+	/* The clients skip such a fill, because reading it once, in the final phase, is costly enough. */
+	if (g->is_filling && g->has_large_values)
+		g->key[key].large_fill_end = json_integer_value(result) + 1;
 	if (request_is(request, "send"))
 		g->key[key].seen = json_integer_value(result);
 	else if (request_is(request, "poll"))
@@ -156,7 +159,9 @@ static json_t *log_catch_up(const struct generator *g, struct buf *lacking)
 
 	if (key == NO_KEY)
 		return nullptr;
-	return log_poll(g, key, position[key] == POSITION_UNKNOWN ? g->key[key].seen : position[key]);
+	if (position[key] == POSITION_UNKNOWN)
+		return log_poll(g, key, g->key[key].seen);
+	return log_poll(g, key, MAX(position[key], g->key[key].large_fill_end));
 }
 
 static json_t *log_final_read(struct generator *g, const json_t *results)
@@ -210,6 +215,7 @@ const struct workload_kind kind_log = {
 	.fewest_keys = 1,
 	.answer_form = "\"offset\":N to a send, \"msgs\":{\"KEY\":[[OFFSET,MSG],...]} to a poll, or "
 		       "\"offsets\":{\"KEY\":N} to a list, with whole numbers from 0",
+	.has_payloads = true,
 	.optional = commit_types,
 	.probe = log_probe,
 	.fill = log_fill,

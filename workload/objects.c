@@ -360,6 +360,12 @@ static json_t *queue_final_read(struct generator *g, const json_t *results)
 	return plain_request("dequeue");
 }
 
+/* Returns whether a final dequeue has got further through a fill, which may take longer to drain than -within. */
+static bool queue_take_final_read(struct generator *g, const json_t *result)
+{
+	return g->filled && json_is_integer(result) && generator_takes_step(g);
+}
+
 static bool queue_lacks(const struct generator *g, const json_t *results, struct buf *what)
 {
 	return (int64_t)json_object_size(g->acknowledged) > g->unknown_dequeues &&
@@ -376,12 +382,15 @@ const struct workload_kind kind_queue = {
 	.name = "queue",
 	.models = queue_models,
 	.shell_ops = 1U << SHELL_ENQUEUE | 1U << SHELL_DEQUEUE,
+	.has_payloads = true,
 	.probe = queue_enqueue, /* each dequeue with an unknown outcome would excuse a lost element */
+	.fill = queue_enqueue,
 	.generate = queue_generate,
 	.result = queue_result,
 	.completed = queue_completed,
 	.final_write = queue_enqueue,
 	.final_read = queue_final_read,
+	.take_final_read = queue_take_final_read,
 	.lacks = queue_lacks,
 	.reads_differ = true,
 };

@@ -84,6 +84,7 @@ static json_t *without_text(const json_t *request)
 	const int64_t write = kv_value_label(json_object_get(request, "value")).write;
 	json_t *copy = json_copy((json_t *)request);
 
+	json_object_del(copy, "payload");
 	if (write)
 		json_object_set_new(copy, "value", json_integer(write));
 	return copy;
@@ -102,8 +103,8 @@ void request_variables(const json_t *request, struct strvec *env)
 {
 	static const struct {
 		const char *member, *variable;
-	} names[] = {{"key", "KEY"},     {"value", "VALUE"}, {"element", "VALUE"},
-		     {"delta", "VALUE"}, {"from", "FROM"},   {"to", "TO"}};
+	} names[] = {{"key", "KEY"},   {"value", "VALUE"}, {"element", "VALUE"},  {"delta", "VALUE"},
+		     {"from", "FROM"}, {"to", "TO"},       {"payload", "PAYLOAD"}};
 
 	for (size_t i = 0; i < ARRAY_LEN(names); i++) {
 		struct buf assignment = {0};
@@ -173,12 +174,61 @@ static struct answer bad_text(const json_t *request, const json_t *value)
 	return answer;
 }
 
+/*
+ * Returns a copy of the value in which each payload is replaced by the number of its write. It adds the length of the
+ * payloads to found->text_bytes, and stores the first damage in found->damage.
+ */
+static json_t *without_payloads(const json_t *value, int64_t key, struct answer *found)
+{
+	const int64_t write = kv_value_label(value).write;
+	json_t *copy, *member;
+	const char *name;
+
+	if (write) {
+		found->text_bytes += (int64_t)json_string_length(value);
+		if (!found->damage.heading)
+			found->damage = kv_value_damage(value, key);
+		return json_integer(write);
+	}
+	copy = json_copy((json_t *)value);
+	for (size_t i = 0; i < json_array_size(value); i++)
+		json_array_set_new(copy, i, without_payloads(json_array_get(value, i), key, found));
+	json_object_foreach((json_t *)value, name, member)
+	{
+		json_object_set_new(copy, name, without_payloads(member, key, found));
+	}
+	return copy;
+}
+
+/* Returns the result of a poll or a dequeue, which may have returned payloads. Otherwise it is as kind->result(). */
+static json_t *result_of_payloads(const struct workload_kind *kind, const json_t *request, const json_t *value,
+				  struct answer *found)
+{
+	json_t *numbers = without_payloads(value, json_number_at(request, "key"), found);
+	json_t *result = found->damage.heading ? nullptr : kind->result(request, numbers);
+
+	json_decref(numbers);
+	return result;
+}
+
 struct answer answer_of_value(const struct workload_kind *kind, const json_t *request, const json_t *value)
 {
-	json_t *result = kind->result(request, value);
+	struct answer answer = {.outcome = OUTCOME_OK};
 
-	if (result)
-		return (struct answer){.outcome = OUTCOME_OK, .result = result};
+	if (kind->has_payloads && request_observes(request)) {
+		answer.result = result_of_payloads(kind, request, value, &answer);
+	} else {
+		answer.result = kind->result(request, value);
+		answer.text_bytes = kind->has_texts ? (int64_t)json_string_length(value) : 0;
+	}
+	if (answer.result)
+		return answer;
+	if (answer.damage.heading) {
+		struct answer damaged = bad_result(request, "the payload that was written, or the number of its write");
+
+		damaged.damage = answer.damage;
+		return damaged;
+	}
 	if (kind->answer_form)
 		return bad_result(request, kind->answer_form);
 	if (kind->has_texts)

@@ -15,7 +15,8 @@ struct answer {
 	bool renewed;            /* after an unknown outcome: the client is as new, and need not be replaced */
 	bool is_not_leader;      /* it has failed, but another target may accept it */
 	bool is_conflict;        /* it has failed because its condition does not hold, as in a healthy store */
-	struct kv_damage damage; /* if it is corrupt, and a text of kv */
+	struct kv_damage damage; /* if it is corrupt, and a text of kv or a payload */
+	int64_t text_bytes;      /* the length of the texts or payloads that it has returned */
 };
 
 const char *request_type(const json_t *request);

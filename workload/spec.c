@@ -151,12 +151,14 @@ int workload_spec_check(const struct workload_spec *spec, struct err *e)
 		return err_set(e, 0,
 			       "-available must be more than twice -timeout (default: 2s); raise it, or lower that");
 	if (spec->retention && kind != &kind_watch && !kind->fill)
-		return err_set(e, 0,
-			       "-retention applies only to the workloads log, watch, kv and list-append; leave it out");
+		return err_set(
+			e, 0,
+			"-retention applies only to the workloads log, watch, kv, queue and list-append; leave it out");
 	if (spec->retention > 0 && !kind->catch_up)
 		return err_set(e, 0, "the workload %s cannot check a bound; use -retention any", kind->name);
 	if (spec->fill > 0 && !kind->fill)
-		return err_set(e, 0, "-fill applies only to the workloads kv, list-append and log; leave it out");
+		return err_set(e, 0,
+			       "-fill applies only to the workloads kv, list-append, log and queue; leave it out");
 	if (spec->lease_ns && kind != &kind_lock)
 		return err_set(e, 0, "-lease applies only to the workload lock; leave it out");
 	if (spec->lease_ns % NS_PER_MS)

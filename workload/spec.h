@@ -8,6 +8,7 @@
 #include <stdint.h>
 
 enum { WORKLOAD_CLIENTS_MAX = 256, WORKLOAD_KEYS_MAX = 1000, WORKLOAD_RATE_MAX = 1000000, WORKLOAD_FILL_MAX = 1000000 };
+enum { WORKLOAD_CONNECTIONS_MAX = 10000 };
 #define WORKLOAD_TIME_MAX INT64_C(31536000000000000) /* a year, in nanoseconds */
 
 /* The retention of a store that may drop any prefix of a log, or whose keys expire or are evicted. */
@@ -41,6 +42,8 @@ struct workload_spec {
 	int64_t lease_ns;     /* of lock */
 	int64_t fill;         /* the number of writes before the load */
 	int64_t age_ns;       /* the load begins at least so long after the fill has begun */
+	int64_t size;         /* the bytes of the largest value or payload (sizes.h) */
+	int64_t connections;  /* the number of idle connections to the first target during the load */
 	const char *model, *consistency, *order;
 	const char *undone_reads; /* "fail" or "accept" */
 	bool has_other_checker;   /* the run has its own order or a custom model, which may allow stale reads */

@@ -169,6 +169,7 @@ int workload_run_natively(const struct tool *t)
 					     .reads_own_target = true,
 					     .records_loss = true,
 					     .checks_every_client = true,
+					     .waits_for_pipe = true,
 					     .store_id = simrun_random() >> 16,
 					     .resolve = resolve,
 					     .memory = (uintptr_t)native.memory,

@@ -48,15 +48,15 @@ def ask(target: str, subject: str, body: object) -> Any:
     return answer
 
 
-def get(target: str, **selection: object) -> tuple[int, int] | None:
+def get(target: str, **selection: object) -> tuple[int, Any] | None:
     """Returns the sequence number and the content of the selected message, if there is one."""
     message = ask(target, "$JS.API.STREAM.MSG.GET.log", selection).get("message")
-    return (message["seq"], int(base64.b64decode(message["data"]))) if message else None
+    return (message["seq"], json.loads(base64.b64decode(message["data"]))) if message else None
 
 
 def perform(target: str, request: dict[str, Any]) -> object:
     if request["type"] == "send":
-        return ask(target, f"log.{request['key']}", request["msg"])["seq"]
+        return ask(target, f"log.{request['key']}", request.get("payload", request["msg"]))["seq"]
     if request["type"] == "list_committed_offsets":
         (key,) = request["keys"]
         commit = get(target, last_by_subj=f"commit.{key}")
@@ -64,7 +64,7 @@ def perform(target: str, request: dict[str, Any]) -> object:
     ((key, offset),) = request["offsets"].items()
     if request["type"] == "commit_offsets":
         return ask(target, f"commit.{key}", offset)
-    messages: list[tuple[int, int]] = []
+    messages: list[tuple[int, Any]] = []
     while len(messages) < POLL_MAX and (message := get(target, seq=max(offset, 1), next_by_subj=f"log.{key}")):
         messages.append(message)
         offset = message[0] + 1

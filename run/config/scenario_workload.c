@@ -224,7 +224,7 @@ static const struct field generate_fields[] = {
 	{"write_percent", take_write_percent, "90", .help = "the share of writes among the operations; default 50"},
 	{"keys", take_keys, "2", .help = "the number of keys or accounts"},
 	{"fill", take_fill, "300",
-	 .help = "for kv, list-append and log, the number of writes before the load; by default, a hunt chooses"},
+	 .help = "for kv, list-append, log and queue, the number of writes before the load; by default, a hunt chooses"},
 	{"timeout", take_timeout, "\"1s\"", .help = "the time after which an operation is unknown; default 2s"},
 	{"setup", take_duration, "\"2m\"", .help = "the time limit until every target answers; default 60s"},
 	{"within", take_duration, "\"30s\"", .help = "the time limit of the final phase; default: that of `liveness`"},

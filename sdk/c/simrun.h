@@ -149,7 +149,7 @@ struct simrun_request {
 	const char *type;
 	int64_t key, value, from, to, element, delta, amount, balance;
 	int64_t accounts; /* their number; they count from 0 */
-	const char *text; /* the value of a write of kv */
+	const char *text; /* the value of a write of kv, or the payload of a send or an enqueue */
 	size_t length;    /* of the text */
 	const struct simrun_step *steps; /* of a txn */
 	size_t nsteps;

@@ -67,6 +67,7 @@ static bool parse_request(struct exchange *x, char *line)
 {
 	struct simrun_request *r = &x->request;
 	char *type = after(line, "\"type\":\""), *text = after(line, "\"value\":\"");
+	char *payload = after(line, "\"payload\":\"");
 	const char *key = after(line, strstr(line, "\"key") ? "\"key" : "\"offsets");
 
 	r->key = strtoll(key + strcspn(key, "0123456789"), NULL, 10);
@@ -87,6 +88,7 @@ static bool parse_request(struct exchange *x, char *line)
 	if (!parse_steps(x, after(line, "\"txn\":")))
 		return false;
 	type[strspn(type, "abcdefghijklmnopqrstuvwxyz_")] = 0;
+	text = *payload ? payload : text;
 	r->length = strcspn(text, "\"");
 	text[r->length] = 0;
 	r->type = type;

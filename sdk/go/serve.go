@@ -23,6 +23,7 @@ type Request struct {
 	Txn      []Step
 	Text     string `json:",omitempty"`       // the value of a write of kv
 	Msg      int64  `json:",omitempty"`       // send
+	Payload  string `json:",omitempty"`       // of some sends and enqueues; store it with the message
 	Offset   int64  `json:",omitempty"`       // poll, commit_offsets
 	Revision int64  `json:",omitempty"`       // watch, compact
 	Owner    int64  `json:",omitempty"`       // acquire, renew, release

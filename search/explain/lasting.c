@@ -166,13 +166,18 @@ static void note_dependency_faults(struct trial *t, struct find *find)
 void triage_note_options(const struct triage *tr, struct trial *t, struct find *find)
 {
 	const struct plan *plan = &find->record.plan;
+	const struct plan_entry *lasting = plan_lasting(plan, LASTS_BEYOND_QUIET);
 	struct find_lines *notes = &find->record.notes;
 
 	if (tr->o->run.faults.plan.n)
 		return;
 	note_slow_recovery(t, find);
 	note_dependency_faults(t, find);
-	if (plan_lasting(plan, LASTS_BEYOND_QUIET))
+	if (lasting && !strcmp(lasting->spec.kind->name, "slow-link"))
+		find_say_as(
+			notes, ROLE_HINT,
+			"the link stayed narrow through the final check; -faults lasts=retries leaves this fault out");
+	else if (lasting)
 		find_say_as(
 			notes, ROLE_HINT,
 			"no timeout ended the wait on the silent connection in time; -faults lasts=retries leaves this fault out");

@@ -3,6 +3,7 @@
 #include "base/duration.h"
 #include "base/env.h"
 #include "base/mem.h"
+#include "base/text.h"
 #include "kernel/wall.h"
 #include "masking/of_run.h"
 #include "netsim/net.h"
@@ -23,6 +24,7 @@
 #include "tracer/scenario/stage.h"
 #include "tracer/tool/tool_availability.h"
 #include "workload/kind.h"
+#include "workload/kv_value.h"
 #include "workload/wire/wire.h"
 #include "workload/workload.h"
 
@@ -178,8 +180,37 @@ static void take_run_options(struct workload_spec *spec, const struct scenario *
 		spec->within_ns = sc->within_ns - sc->within_ns / 1000;
 }
 
+static bool can_fill(const struct workload_spec *spec, const struct run_config *cfg)
+{
+	const struct workload_kind *kind = workload_kind_find(spec->name);
+
+	return kind->fill && (kind != &kind_queue || run_has(cfg, BEHAVIOUR_FILLS_QUEUE));
+}
+
+/* Returns the most bytes that the workload can put into one write, or 0 if it writes only numbers. */
+static int64_t largest_size(const struct workload_spec *spec)
+{
+	const struct workload_kind *kind = workload_kind_find(spec->name);
+
+	if (!kind->has_texts && !kind->has_payloads)
+		return 0;
+	return spec->client || wire_is_wanted(spec) ? KV_FILLER_LARGE : KV_FILLER_MAX;
+}
+
+/* Stores the run's variable `name` in *number, or 0 if it is unset. Returns 0, or -1 with *e. */
+static int take_dose(const struct run_config *cfg, const char *name, int64_t most, int64_t *number, struct err *e)
+{
+	const char *text = env_get((char *const *)cfg->env, name);
+	uint64_t value = 0;
+
+	if (text && (parse_u64(text, &value, &(struct err){}) < 0 || value > (uint64_t)most))
+		return err_set(e, 0, "invalid %s: expected a number from 0 to %" PRId64, name, most);
+	*number = (int64_t)value;
+	return 0;
+}
+
 /*
- * Takes the fill and the age from the variables of the run, which a script cannot remove. -fill wins over the first.
+ * Takes the doses from the variables of the run, which a script cannot remove. -fill wins over its variable.
  * Returns 0, or -1 with *e.
  */
 static int take_variables(struct workload_spec *spec, const struct run_config *cfg, struct err *e)
@@ -188,13 +219,19 @@ static int take_variables(struct workload_spec *spec, const struct run_config *c
 	const char *age = env_get((char *const *)cfg->env, AGE_VARIABLE);
 	struct err why = {0};
 
-	if (fill && !spec->fill && workload_kind_find(spec->name)->fill &&
-	    workload_parse_fill(fill, &spec->fill, &why) < 0)
+	if (fill && !spec->fill && can_fill(spec, cfg) && workload_parse_fill(fill, &spec->fill, &why) < 0)
 		return err_set(e, 0, "invalid " FILL_VARIABLE ": %s", why.msg);
 	if (age && !strcmp(age, AGE_WHILE_CHEAP_TEXT))
 		spec->age_ns = AGE_WHILE_CHEAP;
 	else if (age && (duration_parse_or_zero(age, &spec->age_ns, &why) < 0 || spec->age_ns > WORKLOAD_TIME_MAX))
 		return err_set(e, 0, "invalid " AGE_VARIABLE ": expected a duration of at most a year, such as 10m");
+	if (take_dose(cfg, SIZE_VARIABLE, KV_FILLER_LARGE, &spec->size, e) < 0 ||
+	    take_dose(cfg, CONNECTIONS_VARIABLE, WORKLOAD_CONNECTIONS_MAX, &spec->connections, e) < 0)
+		return -1;
+	spec->size = MIN(spec->size, largest_size(spec));
+	if (spec->connections && !wire_is_wanted(spec))
+		return err_set(e, 0,
+			       CONNECTIONS_VARIABLE " needs a built-in client; give URLs as targets, or unset it");
 	return 0;
 }
 
@@ -204,6 +241,9 @@ static void note_freedom(const struct workload_spec *spec, struct workload_recor
 	const struct workload_kind *kind = workload_kind_find(spec->name);
 
 	record->has_large_fill = kind->has_texts;
+	record->has_short_fill = kind->has_texts || kind == &kind_queue;
+	record->has_own_sockets = wire_is_wanted(spec);
+	record->largest_size = largest_size(spec);
 	record->may_lose_keys = spec->retention && !kind->catch_up;
 	record->has_free_rate = !spec->rate && (spec->client || wire_is_wanted(spec));
 	record->has_free_mix = !spec->write_percent && kind != &kind_ids && kind != &kind_lock &&
@@ -247,7 +287,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 		return false;
 	}
 	note_freedom(&spec, &s->res->workload);
-	s->res->workload.has_free_fill = !t->workload.fill && workload_kind_find(spec.name)->fill;
+	s->res->workload.has_free_fill = !t->workload.fill && can_fill(&spec, s->cfg);
 	if (has_deadline && s->observer)
 		observe_workload_deadline(s, spec.within_ns);
 	limit_size(&spec, sc, &s->res->workload);
@@ -262,6 +302,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .reads_own_target = run_has(s->cfg, BEHAVIOUR_READS_OWN_TARGET),
 					 .records_loss = run_has(s->cfg, BEHAVIOUR_RECORDS_LOSS),
 					 .checks_every_client = run_has(s->cfg, BEHAVIOUR_CHECKS_EVERY_CLIENT),
+					 .waits_for_pipe = run_has(s->cfg, BEHAVIOUR_FILLS_QUEUE),
 					 .limits_final_phase = sc->within_ns,
 					 .memory = MEMORY_AT,
 					 .put = put,
@@ -286,6 +327,16 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 	s->res->workload.checker = workload_checker(g->workload);
 	node_host(sim_node_of(s, c->proc))->runs_workload = true;
 	return true;
+}
+
+unsigned tool_workload_open_files(const struct run_config *cfg)
+{
+	constexpr int64_t spare_files = 1024;
+	int64_t connections = 0;
+
+	/* tool_workload_begin() reports an invalid number. */
+	take_dose(cfg, CONNECTIONS_VARIABLE, WORKLOAD_CONNECTIONS_MAX, &connections, &(struct err){});
+	return connections ? (unsigned)(2 * connections + spare_files) : 0;
 }
 
 void tool_workload_reseed(struct sim *s)
@@ -344,6 +395,23 @@ static void warn_of_failed_writes(struct sim *s, const char *warning)
 	buf_clear(&text);
 }
 
+/* Copies the record of the large values to the result, and warns of a refusal. */
+static void take_sizes(struct sim *s, const struct size_record *sizes)
+{
+	struct size_record *record = &s->res->workload.sizes;
+	struct buf text = {};
+
+	*record = *sizes;
+	if (!sizes->refuses_size && !sizes->refuses_connections)
+		return;
+	buf_adds(&text, sizes->refusal);
+	secrets_mask_labelled_of_run(s->cfg, &text); /* it can quote a client's command */
+	snprintf(record->refusal, sizeof record->refusal, "%s", text.data);
+	buf_addf(&s->res->warnings, "%s refused: %s\n",
+		 sizes->refuses_size ? "a large value was" : "the idle connections were", record->refusal);
+	buf_clear(&text);
+}
+
 static void give_verdict(struct call *c, const struct workload_outcome *outcome)
 {
 	struct sender from = {.s = c->sim, .p = c->proc};
@@ -382,6 +450,7 @@ void tool_workload_result(struct sim *s)
 		return;
 	warn_of_targets(s, g->workload);
 	availability_result(g->availability);
+	take_sizes(s, &outcome->sizes);
 	if (*outcome->failed_writes && outcome->end == WORKLOAD_DONE)
 		warn_of_failed_writes(s, outcome->failed_writes);
 	r->workload.was_liveness = outcome->fails_final_model;

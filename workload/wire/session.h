@@ -60,6 +60,8 @@ const struct session_result *session_poll(struct session *s);
 const struct url *session_alias(const struct session *s);
 /* The descriptor of the connection to its own target, or -1. */
 int session_own_fd(const struct session *s);
+/* Returns the address at which the session's own target last answered, or NULL if it never has. */
+const union socket_address *session_own_address(const struct session *s);
 /* Gives up the open request. */
 const struct session_result *session_abandon(struct session *s, const char *why);
 /* Closes the connections, and forgets the request. */

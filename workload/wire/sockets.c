@@ -27,7 +27,7 @@ static void forget(struct client_socket *s)
 
 void sockets_init(struct sockets *all, struct workload_host *host, size_t n)
 {
-	*all = (struct sockets){.host = host, .v = xnewn(struct client_socket, n), .n = n};
+	*all = (struct sockets){.host = host, .v = xnewn(struct client_socket, n), .n = n, .input_max = INPUT_MAX};
 	for (size_t i = 0; i < n; i++)
 		all->v[i].fd = -1;
 }
@@ -216,7 +216,7 @@ static void after_read(struct sockets *all, struct client_socket *s, size_t n)
 	s->readable = false;
 	if (!n && s->step == SOCKET_READ_HOSTS) {
 		search_hosts(all, s);
-	} else if (!n || to->len + n > INPUT_MAX) {
+	} else if (!n || to->len + n > all->input_max) {
 		end_socket(all, s, n ? EMSGSIZE : SOCKET_EOF);
 	} else {
 		all->host->get(all->host, buf_reserve(to, n), n);

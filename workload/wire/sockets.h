@@ -11,6 +11,11 @@
 /* Ends of a connection that have no errno. */
 enum { SOCKET_EOF = -1, SOCKET_UNKNOWN_HOST = -2 };
 
+union socket_address {
+	struct sockaddr_in6 v6;
+	struct sockaddr_in v4;
+};
+
 /* A place for one connection at a time. */
 struct client_socket {
 	/* For the caller. */
@@ -31,16 +36,14 @@ struct client_socket {
 	int fd;
 	bool readable, writable;
 	struct buf hosts;
-	union {
-		struct sockaddr_in6 v6;
-		struct sockaddr_in v4;
-	} address;
+	union socket_address address;
 };
 
 struct sockets {
 	struct workload_host *host;
 	struct client_socket *v;
 	size_t n;
+	size_t input_max;    /* a connection ends if its input grows beyond this; the caller may raise it */
 	struct buf to_close; /* of int */
 	bool awaits_result;  /* of the syscall `last` */
 	uint64_t last;

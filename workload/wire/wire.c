@@ -195,7 +195,9 @@ bool wire_has_texts(const struct attempt *a)
 
 json_t *wire_value(const struct attempt *a, struct cursor c)
 {
-	return wire_has_texts(a) ? json_stringn_nocheck(c.n ? c.p : "", c.n) : wire_number(c);
+	const bool is_payload = a->spec->size && c.n && *c.p == 'k';
+
+	return wire_has_texts(a) || is_payload ? json_stringn_nocheck(c.n ? c.p : "", c.n) : wire_number(c);
 }
 
 size_t wire_count_steps(const struct attempt *a)

@@ -22,11 +22,15 @@ int lasts_check(const struct fault_spec *f, struct err *e)
 	const char *kind = f->kind->name;
 	const enum lasts form = fault_lasts(f);
 
-	if (form == LASTS_BEYOND_QUIET && strcmp(kind, "silence") != 0)
-		return err_set(
-			e, 0, "%s: only a silence can last beyond a quiet period; expected lasts=once or lasts=retries",
-			kind);
-	if (form != LASTS_RETRIES && fault_kind_has(f->kind, "lasts") && fault_spec_given(f, "times") >= 0)
+	if (form == LASTS_BEYOND_QUIET && strcmp(kind, "silence") != 0 && strcmp(kind, "slow-link") != 0)
+		return err_set(e, 0,
+			       "%s: only a silence or a slow-link can last beyond a quiet period; expected lasts=once "
+			       "or lasts=retries",
+			       kind);
+	if (form == LASTS_RETRIES && !fault_kind_has(f->kind, "times"))
+		return err_set(e, 0, "%s: expected lasts=once or lasts=beyond-quiet", kind);
+	if (form != LASTS_RETRIES && fault_kind_has(f->kind, "lasts") && fault_kind_has(f->kind, "times") &&
+	    fault_spec_given(f, "times") >= 0)
 		return err_set(e, 0, "%s: times= limits lasts=retries, which is missing", kind);
 	if (form == LASTS_RETRIES && f->trigger.type != TRIGGER_DATA)
 		return err_set(e, 0, "%s: lasts=retries needs data= or text=, by which it recognises a retry", kind);

@@ -236,6 +236,7 @@ static const struct shrink_pass passes[] = {
 	{pass_plainer_faults, STAGE_SIMPLIFY, 0, true},
 	{pass_failed_calls, STAGE_REDUCE, 0, false},
 	{pass_age, STAGE_NAME, 1, false},
+	{pass_halve_doses, STAGE_POLISH, 0, false},
 	{pass_keys_and_clients, STAGE_POLISH, 0, false},
 	{pass_operations, STAGE_POLISH, 0, false},
 	{pass_remove_faults, STAGE_REDUCE, 0, false},

@@ -144,13 +144,32 @@ static bool may_cut(const struct shrinker *s, const struct candidate *c)
 	return c->cfg.env == s->best.cfg.env;
 }
 
-/* Applies the candidate to a run's options as candidate_configure() does, and also its age and values of -vary. */
+static bool has_doses(const struct run_config *cfg)
+{
+	json_t *doses = values_of_doses(cfg);
+
+	json_decref(doses);
+	return doses != nullptr;
+}
+
+/* Returns the digest of a run's options with its doses mixed in, because those are only in its environment. */
+static uint64_t with_doses(uint64_t digest, const struct run_config *cfg)
+{
+	json_t *doses = values_of_doses(cfg);
+	char *text = values_text(doses);
+
+	digest = doses ? mix_text(digest, text) : digest;
+	free(text);
+	json_decref(doses);
+	return digest;
+}
+
+/* Applies the candidate to a run's options as candidate_configure() does, and also its doses and values of -vary. */
 static void shrinker_configure(const struct candidate *c, struct run_config *cfg, struct fault_config *faults,
 			       struct scenario *scenario)
 {
 	candidate_configure(c, cfg, faults, scenario);
-	if (scenario->vary || env_get((char *const *)cfg->env, FILL_VARIABLE) ||
-	    env_get((char *const *)c->cfg.env, FILL_VARIABLE)) {
+	if (scenario->vary || has_doses(cfg) || has_doses(&c->cfg)) {
 		cfg->env = c->cfg.env;
 		cfg->env_options = c->cfg.env_options;
 	}
@@ -203,7 +222,7 @@ static bool prepare(const struct shrinker *s, const struct candidate *c, struct 
 	if (plan_check(c->plan, &(struct err){0}) < 0)
 		return false;
 	shrinker_configure(c, &cfg, &faults, &scenario);
-	a->digest = rundir_config_digest(&cfg);
+	a->digest = with_doses(rundir_config_digest(&cfg), &cfg);
 	if (c->cfg.until_ns)
 		a->digest = mix_word(a->digest, (uint64_t)c->cfg.until_ns);
 	if (c->cfg.disk_stacks)

@@ -316,6 +316,7 @@ enum cause_news shrinker_compare(struct shrinker *s, bool is_final);
 /* ---- the passes, in the order of passes.c ---- */
 
 void pass_age(struct shrinker *s);
+void pass_halve_doses(struct shrinker *s);
 void pass_values(struct shrinker *s);
 /*
  * Tests whether a random choice of Go's runtime is the whole cause, and returns true if so. The best run then has no

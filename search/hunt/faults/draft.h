@@ -124,6 +124,11 @@ bool draft_lengthen_load(struct draft *d, int64_t by_ns, int64_t slower);
  * caller is the run's main generator. Returns whether it has.
  */
 bool draft_grow_load(struct draft *d);
+/*
+ * Returns whether a hunt with large values may narrow a replica's links until the end of the run. `load` is from the
+ * run without faults. Defined in load.c.
+ */
+bool may_keep_link_narrow(const struct profile *p, const struct workload_record *load, const struct run_options *o);
 /* Returns whether -faults gives the kind a length or a range of lengths. */
 bool has_own_length(const struct fault_config *options, unsigned kind);
 /*

@@ -5,6 +5,7 @@
 #include "search/hunt/faults/draft.h"
 
 #include "base/mem.h"
+#include "run/config/plan/lasting.h"
 #include "search/hunt/weighted.h"
 #include "vclock/clock.h"
 
@@ -20,6 +21,7 @@ enum {
 	OTHER_MIX_PERCENT = 40,     /* the load has another mix of reads and writes */
 	MOSTLY_WRITES_PERCENT = 70, /* that mix has mostly writes, and not mostly reads */
 	NARROW_LINK_PERCENT = 30,   /* with an aged store, the links of one node have little bandwidth */
+	LASTING_LINK_PERCENT = 30,  /* with large values and a new store, they have even less, until the run ends */
 };
 
 /* The probability that draft_grow_load() lengthens the load, for the smallest and the largest runs. */
@@ -30,9 +32,13 @@ enum { LONGER_FACTOR = 4, FAST_TIMES = 10, LONG_FAST_TIMES = 3 };
 /* The range of that bandwidth, in bytes a second. The data of a fill then takes from seconds to minutes. */
 enum { NARROWEST_LINK = 500000, WIDEST_NARROW_LINK = 10000000 };
 
+/* The bandwidth of a link that stays narrow, which is 1 Mbit/s. A large value then takes longer than most timeouts. */
+enum { LASTING_LINK = 125000 };
+
 struct loads {
 	struct hunt_context *h;
 	bool may_lengthen, may_hasten, may_mix;
+	bool may_keep_narrow, has_kept_narrow;
 	uint64_t long_runs, fast_runs, mixed_runs;
 };
 
@@ -81,6 +87,15 @@ bool draft_grow_load(struct draft *d)
 	       draft_lengthen_load(d, 0, 0);
 }
 
+bool may_keep_link_narrow(const struct profile *p, const struct workload_record *load, const struct run_options *o)
+{
+	/* This is no default, because a member of stock etcd never catches up over such a link. */
+	const bool is_asked_for = o->faults.has_lasts && o->faults.lasts == LASTS_BEYOND_QUIET;
+
+	return is_asked_for && p->replicas && !load->available_ns && o->faults.preset != LEVEL_MILD &&
+	       profile_takes_any_setting(p, &o->faults, kind_named("slow-link"));
+}
+
 /* Decides which changes of the load the hunt may make. A retest gets only those that its find has had. */
 static void *create(struct hunt_context *h, const struct run_result *first)
 {
@@ -93,17 +108,24 @@ static void *create(struct hunt_context *h, const struct run_result *first)
 			(!find || changes_load(find, "times"));
 	l->may_mix = may_change_load(h, "other-load") && first->workload.has_free_mix &&
 		     (!find || changes_load(find, "writes"));
+	/* A replica that has to fetch a whole fill would need a quarter of an hour. */
+	l->may_keep_narrow = first->workload.sizes.size && first->workload.fill.stage == FILL_NONE &&
+			     !first->workload.sizes.connections && !h->focus &&
+			     may_keep_link_narrow(&h->profile, &first->workload, h->options);
 	return l;
 }
 
 /*
  * Returns WORK_NONE if the load cannot change, and otherwise WORK_NEW. With unusual values of -vary it returns
- * WORK_EARLY, because those make background work frequent, and each combination gets only some dozens of runs.
+ * WORK_EARLY, because those make background work frequent, and each combination gets only some dozens of runs. The
+ * first run with large values and a fault has only the link that stays narrow.
  */
 static unsigned load_work(void *self, const struct recipe *t)
 {
 	const struct loads *l = self;
 
+	if (l->may_keep_narrow && !l->has_kept_narrow && !t->lead)
+		return WORK_SCHEDULED;
 	if (!l->may_lengthen && !l->may_hasten && !l->may_mix)
 		return WORK_NONE;
 	return l->h->has_other_values ? WORK_EARLY : WORK_NEW;
@@ -114,28 +136,50 @@ static void draft_longer(struct draft *d)
 	draft_lengthen_load(d, 0, 0);
 }
 
-/*
- * Limits the bandwidth between one node and its peers during the whole load, so that the transfer of an aged store can
- * outlast a timeout. The final phase ends that fault.
- */
-static void draft_narrow_link(struct draft *d)
+/* Limits the bandwidth between one node and its peers during the whole load. Returns whether it could. */
+static bool limit_bandwidth(struct draft *d, int64_t bytes_per_s)
 {
 	const unsigned kind = kind_named("slow-link");
 	const struct trigger start = {.node = -1, .time_ns = MAX(profile_load_start_ns(d->profile), d->trial->from_ns)};
 	struct chosen_fault link;
 
 	if (draft_weight(d, kind) <= 0 || d->options->preset == LEVEL_MILD)
-		return;
+		return false;
 	link = draft_choose_fault(d, kind, &start);
 	if (!profile_peers(d->profile, kind, link.node))
-		return;
+		return false;
 	link.at_clients = false;
 	link.duration_ns = LONGER_FACTOR * (d->profile->seen.run.last_ns - d->profile->seen.run.first_ns);
 	draft_add_fault(d, &link);
 	fault_spec_put(draft_last_entry(d), "delay", NS_PER_MS);
 	fault_spec_drop(draft_last_entry(d), "jitter");
-	fault_spec_put(draft_last_entry(d), "bandwidth", draw_magnitude(d->rng, NARROWEST_LINK, WIDEST_NARROW_LINK));
+	fault_spec_put(draft_last_entry(d), "bandwidth", bytes_per_s);
 	fault_entry_apply_options(draft_last_entry(d), d->options, d->rng);
+	return true;
+}
+
+/* Narrows a node's links, so that the transfer of an aged store can outlast a timeout. The final phase ends that. */
+static void draft_narrow_link(struct draft *d)
+{
+	limit_bandwidth(d, draw_magnitude(d->rng, NARROWEST_LINK, WIDEST_NARROW_LINK));
+}
+
+/* Narrows the links to a follower through the final phase, which shows whether it can ever fetch a large value. */
+static void draft_lasting_link(struct draft *d)
+{
+	const uint64_t replicas = d->profile->replicas & d->profile->targets[kind_named("slow-link")];
+	uint64_t followers = 0, node;
+
+	for (uint64_t left = replicas; left; left &= left - 1)
+		followers |= profile_leads(d->profile, (unsigned)__builtin_ctzll(left)) ? 0 : left & -left;
+	if (__builtin_popcountll(replicas) < 2 || !limit_bandwidth(d, LASTING_LINK))
+		return;
+	node = 1ULL << random_member(d->rng, followers ?: replicas);
+	fault_spec_drop(draft_last_entry(d), "nodes|from|to");
+	fault_entry_nodes(draft_last_entry(d), "from", d->profile, replicas & ~node, 0);
+	fault_entry_nodes(draft_last_entry(d), "to", d->profile, node, 0);
+	fault_spec_put(draft_last_entry(d), "for", 3600 * NS_PER_S);
+	fault_spec_put_text(draft_last_entry(d), "lasts", lasts_name(LASTS_BEYOND_QUIET));
 }
 
 /*
@@ -145,12 +189,16 @@ static void draft_narrow_link(struct draft *d)
  */
 static bool add_load(void *self, struct recipe *t)
 {
-	const struct loads *l = self;
+	struct loads *l = self;
 	struct rng *rng = &l->h->rng;
 	const bool leads = t->lead == &load_generator;
 	struct fault_spec spec = fault_spec_of("other-load");
 	bool is_long, is_fast, is_mixed, is_narrow;
 
+	if (leads && t->is_scheduled) {
+		l->has_kept_narrow = t->is_complete = true;
+		return draft_with(l->h, t, draft_lasting_link);
+	}
 	do {
 		is_long = l->may_lengthen && percent_chance(rng, leads ? LEAD_LONG_PERCENT : JOINED_LONG_PERCENT);
 		is_fast = l->may_hasten && percent_chance(rng, !l->fast_runs ? 100
@@ -170,6 +218,8 @@ static bool add_load(void *self, struct recipe *t)
 	}
 	is_narrow = l->h->load.fill.stage == FILL_DONE && percent_chance(rng, NARROW_LINK_PERCENT) &&
 		    draft_with(l->h, t, draft_narrow_link);
+	is_narrow |= l->may_keep_narrow && percent_chance(rng, LASTING_LINK_PERCENT) &&
+		     draft_with(l->h, t, draft_lasting_link);
 	return (is_long && draft_with(l->h, t, draft_longer)) || is_fast || is_mixed || is_narrow;
 }
 

@@ -158,17 +158,17 @@ bool stored_failures_take(struct stored_failures *r, struct recipe *t)
 	return true;
 }
 
-/* Gives the run the stored age and values of -vary. A value that -vary no longer lists becomes the usual one. */
+/* Gives the run the stored doses and values of -vary. A value that -vary no longer lists becomes the usual one. */
 static void use_values(struct recipe *t, const json_t *run, struct run_config *cfg)
 {
-	static const char *const of_age[] = {FILL_VARIABLE, AGE_VARIABLE};
+	static const char *const doses[] = {DOSE_VARIABLES};
 	json_t *values = json_object(), *list;
 	const json_t *stored = json_object_get(run, "vary"), *age = json_object_get(run, "age");
 	const char *name;
 
-	for (size_t i = 0; i < ARRAY_LEN(of_age); i++)
-		if (json_is_string(json_object_get(age, of_age[i])) && !env_get((char *const *)cfg->env, FILL_VARIABLE))
-			json_object_set(values, of_age[i], json_object_get(age, of_age[i]));
+	for (size_t i = 0; i < ARRAY_LEN(doses); i++)
+		if (json_is_string(json_object_get(age, doses[i])) && !env_get((char *const *)cfg->env, doses[i]))
+			json_object_set(values, doses[i], json_object_get(age, doses[i]));
 	json_object_foreach(cfg->scenario->vary, name, list)
 	{
 		for (size_t i = 1; i < json_array_size(list); i++)

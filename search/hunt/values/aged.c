@@ -4,43 +4,56 @@
 #include "base/env.h"
 #include "base/mem.h"
 #include "run/result.h"
+#include "search/hunt/faults/draft.h"
+#include "search/hunt/values/dose_cost.h"
+#include "search/hunt/values/dose_verdict.h"
 #include "search/hunt/values/probe.h"
-#include "search/values/combinations.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/wait.h>
 
-/*
- * The probe waits for a number of runs without a new find. That number grows with the kinds of faults that the hunt
- * can inject, within these bounds. The least is also enough if the runs have cost QUIET_COST syscalls.
- */
-enum { QUIET_RUNS_PER_KIND = 14, FEWEST_QUIET_RUNS = 28, MOST_QUIET_RUNS = 200, QUIET_COST = 1000000 };
+/* The first dose of each sort, and the least one that halving may reach. */
+enum { FIRST_SIZE = 1000000, LEAST_SIZE = 60000, FIRST_CONNECTIONS = 1100, LEAST_CONNECTIONS = 200 };
 
 enum {
-	USUAL_SHARES = 2, /* the other runs cost at least so many times as much as the aged ones */
-	USING_RUNS = 4,   /* under -runs, so many must be left for the probe to be of use */
-	/* Syscalls do not show the cost of large values. These estimate it, in syscalls. */
-	LARGE_LOAD_COST = 3000,
-	LARGE_WRITE_COST = 60, /* of each write of the fill, in a run that makes them */
-	LARGE_STATE_COST = 15, /* the same in a branch, which restores and reads the files */
-	FILL_GROWTH = 100,     /* a run with a fill may take so many times as long as a usual one */
+	FIRST_STEP_RUN = 13, /* the runs before this one are left to the faults that find shallow bugs */
+	USING_RUNS = 4,      /* under -runs, so many must be left for the probe to be of use */
+	FILL_GROWTH = 100,   /* a run with doses may take so many times as long as a usual one */
+	STEPS_MAX = 32,      /* more than all kinds of step with all their halvings */
 };
 
 /*
- * The second probe is made only if the first has failed after its idle time. The two searches then take turns. One
- * search cannot serve both, because its fill ends before a threshold, and a timer often has no work until after that.
+ * The steps get runs with faults after QUIET_RUNS without a new find. A probe that -runs has no early room for waits
+ * longer, the more kinds of fault the hunt can inject, unless the quiet runs have cost QUIET_US.
  */
-enum step { STEP_IDLE_PROBE, STEP_PLAIN_PROBE, STEP_SIZE_SEARCH, STEP_TIME_SEARCH, STEPS };
+enum { QUIET_RUNS = 28, QUIET_RUNS_PER_KIND = 14, MOST_QUIET_RUNS = 200, QUIET_US = 25000000 };
+
+/*
+ * The kinds of step, in the order in which they begin. The plain probe is made only if the other has failed after its
+ * idle time. One aged search cannot serve for both size and time, because its fill ends before a threshold, and a timer
+ * often has no work until after that.
+ */
+enum step_kind {
+	STEP_LARGE_VALUES,
+	STEP_IDLE_PROBE,
+	STEP_PLAIN_PROBE,
+	STEP_CONNECTIONS,
+	STEP_SIZE_SEARCH,
+	STEP_TIME_SEARCH,
+};
 
 struct aged_step {
+	enum step_kind kind;
+	struct store_age age;
+	int64_t size, connections;
+
 	bool is_open;          /* it may get runs */
 	struct search *search; /* NULL until the step begins */
 	struct values_env env;
-	struct store_age age;
 	struct corpus corpus;
-	uint64_t runs, cost; /* the runs that have started, and the cost of those that have finished */
+	uint64_t runs;    /* that have started */
+	uint64_t cost_us; /* of its finished runs with faults */
 };
 
 struct aged {
@@ -48,17 +61,19 @@ struct aged {
 	const struct search *usual;
 	const struct avoidance *avoidance;
 	struct corpus *usual_corpus;
-	struct aged_step step[STEPS];
-	bool met_limit; /* a limit of resources has ended the probe */
+	struct aged_step step[STEPS_MAX]; /* a step that was refused stays here, because its trial outlives it */
+	size_t nsteps;
+	bool met_limit;      /* a limit of resources has ended the probe */
+	bool is_fill_halved; /* the store has refused a write of the probe, so a longer load could meet that too */
 
 	struct workload_record load; /* of the usual run without faults */
+	struct dose_account account;
 	size_t finds;
-	uint64_t quiet_runs, quiet_cost; /* since the last new find */
+	uint64_t quiet_runs, quiet_us; /* since the last new find */
+	uint64_t all_runs;             /* of the hunt, that have started */
 
-	struct strvec untested;
-	const char *note;     /* the first entry of `untested` that a failed run has caused; or NULL */
-	uint64_t all_runs;    /* of the hunt, that have started */
-	uint64_t others_cost; /* of the finished runs of the other searches */
+	struct strvec tested, untested;
+	struct buf notes; /* those entries of `untested` that even a short summary shows */
 };
 
 struct aged *aged_new(const struct hunt_options *o, const struct search *usual, struct corpus *corpus,
@@ -67,6 +82,7 @@ struct aged *aged_new(const struct hunt_options *o, const struct search *usual, 
 	struct aged *a = xnew(struct aged);
 
 	*a = (struct aged){.o = o, .usual = usual, .avoidance = avoidance, .usual_corpus = corpus};
+	a->account.o = &o->run;
 	return a;
 }
 
@@ -75,29 +91,110 @@ static bool has_own_client(const struct aged *a)
 	return !a->load.clients;
 }
 
-static bool is_probe(enum step step)
+static bool is_probe(const struct aged_step *step)
 {
-	return step < STEP_SIZE_SEARCH;
+	return step->kind == STEP_IDLE_PROBE || step->kind == STEP_PLAIN_PROBE;
 }
 
-static json_t *duration_json(int64_t ns)
+static json_t *number_json(int64_t number)
 {
-	char text[32];
-
-	duration_print(ns, text, sizeof text);
-	return json_string(text);
+	return number ? json_sprintf("%" PRId64, number) : nullptr;
 }
 
-/* Returns a new object with the variables of the step's runs. */
-static json_t *variables_of(const struct aged *a, enum step step)
+/* Returns the doses of the step as an object of variables. The caller owns it. */
+static json_t *variables_of(const struct aged_step *step)
 {
-	const struct store_age *own = &a->step[step].age;
-	const int64_t writes = is_probe(step) ? probe_writes(&a->load) : own->writes;
-	json_t *age = step == STEP_IDLE_PROBE ? json_string(AGE_WHILE_CHEAP_TEXT)
-		      : own->age_ns           ? duration_json(own->age_ns)
-					      : NULL;
+	char age[32] = AGE_WHILE_CHEAP_TEXT;
 
-	return json_pack("{s:o, s:o*}", FILL_VARIABLE, json_sprintf("%" PRId64, writes), AGE_VARIABLE, age);
+	if (step->kind != STEP_IDLE_PROBE)
+		duration_print(step->age.age_ns, age, sizeof age);
+	return json_pack("{s:o*, s:s*, s:o*, s:o*}", FILL_VARIABLE, number_json(step->age.writes), AGE_VARIABLE,
+			 step->kind == STEP_IDLE_PROBE || step->age.age_ns ? age : nullptr, SIZE_VARIABLE,
+			 number_json(step->size), CONNECTIONS_VARIABLE, number_json(step->connections));
+}
+
+/* Returns the doses of the step as text. The caller frees it. */
+static char *doses_text(const struct aged_step *step)
+{
+	json_t *variables = variables_of(step);
+	char *text = values_text(variables);
+
+	json_decref(variables);
+	return text;
+}
+
+static uint64_t estimate_us(const struct aged *a, const struct aged_step *step)
+{
+	/* The final phase reads all of a log or a queue again, but only a sample of kv. */
+	const int64_t bytes = probe_bytes(&a->load, step->size, step->age.writes) * (a->load.has_large_fill ? 1 : 2);
+
+	return dose_estimate_us(&a->account, step->age.writes, bytes, step->connections);
+}
+
+/* ---- opening steps ---- */
+
+/* Adds a step with the kind and the doses of *like. */
+static void open_step(struct aged *a, const struct aged_step *like)
+{
+	ENSURE(a->nsteps < STEPS_MAX);
+	a->step[a->nsteps++] = (struct aged_step){.kind = like->kind,
+						  .age = like->age,
+						  .size = like->size,
+						  .connections = like->connections,
+						  .is_open = true};
+}
+
+/* Returns whether the user has set this variable, which the hunt then leaves as it is. */
+static bool is_given(const struct aged *a, const char *name)
+{
+	return env_get((char *const *)a->o->run.cfg.env, name);
+}
+
+/* Returns whether the test has a store that a hunt can age. */
+static bool can_age(const struct aged *a)
+{
+	const struct observed *seen = &search_profile(a->usual)->seen;
+	bool has_files = false;
+
+	for (size_t i = 0; i < seen->run.nnodes; i++)
+		has_files |= seen->node[i].changes_files;
+	return has_files && !is_given(a, FILL_VARIABLE) && !is_given(a, AGE_VARIABLE) &&
+	       (has_own_client(a) || a->load.has_free_fill);
+}
+
+/* Opens a probe with values of this size. It has a long fill only if the hunt's time has room for that. */
+static void open_probe(struct aged *a, int64_t size)
+{
+	struct aged_step probe = {.kind = has_own_client(a) ? STEP_PLAIN_PROBE : STEP_IDLE_PROBE, .size = size};
+
+	probe.age.writes = probe_writes(&a->load, size, true);
+	if (!dose_fits_time(&a->account, estimate_us(a, &probe)))
+		probe.age.writes = probe_writes(&a->load, size, false);
+	open_step(a, &probe);
+}
+
+/* Opens the steps that need to know the largest value that the store accepts. `size` is 0 if it accepts none. */
+static void open_after_size(struct aged *a, int64_t size)
+{
+	if (can_age(a))
+		open_probe(a, size);
+	if (size && a->load.has_own_sockets && !is_given(a, CONNECTIONS_VARIABLE))
+		open_step(a, &(struct aged_step){
+				     .kind = STEP_CONNECTIONS, .size = size, .connections = FIRST_CONNECTIONS});
+}
+
+/* Opens the first step, if the test has a store and says when its set-up ends. */
+static void open_first(struct aged *a)
+{
+	if (a->o->watcher || a->o->focus || !search_has_targets(a->usual) ||
+	    !search_profile(a->usual)->seen.run.startup.said)
+		return;
+	/* Large values would multiply the bytes of a fill that the user has chosen. */
+	if (a->load.largest_size && !is_given(a, SIZE_VARIABLE) && a->load.fill.stage == FILL_NONE)
+		open_step(a, &(struct aged_step){.kind = STEP_LARGE_VALUES,
+						 .size = MIN(a->load.largest_size, (int64_t)FIRST_SIZE)});
+	else
+		open_after_size(a, a->load.sizes.size);
 }
 
 /* ---- choosing ---- */
@@ -111,322 +208,447 @@ static uint64_t count_fault_kinds(const struct aged *a)
 	return kinds;
 }
 
-static bool is_probe_due(const struct aged *a)
+static bool is_probe_due(const struct aged *a, uint64_t cost_us)
 {
+	const uint64_t wanted_runs = MIN(QUIET_RUNS_PER_KIND * count_fault_kinds(a), (uint64_t)MOST_QUIET_RUNS);
+
 	if (a->o->run.max_runs && a->all_runs + USING_RUNS > a->o->run.max_runs)
 		return false;
-	if (a->quiet_runs >= MOST_QUIET_RUNS)
+	if (has_own_client(a)) /* most such tests ignore the variable, and the cost of the others is unknown */
+		return a->quiet_runs >= MOST_QUIET_RUNS;
+	return dose_fits_time(&a->account, cost_us) &&
+	       (dose_fits_runs(&a->account, cost_us) ||
+		(a->quiet_runs >= QUIET_RUNS && (a->quiet_runs >= wanted_runs || a->quiet_us >= QUIET_US)));
+}
+
+/* Returns whether the steps may have another run with faults, or the first run of an aged search. */
+static bool is_search_due(const struct aged *a, uint64_t cost_us)
+{
+	uint64_t searched_us = 0;
+
+	for (size_t i = 0; i < a->nsteps; i++)
+		searched_us += a->step[i].cost_us;
+	return a->quiet_runs >= QUIET_RUNS && (DOSE_PARTS - 1) * searched_us <= a->account.usual_us &&
+	       dose_fits_time(&a->account, cost_us);
+}
+
+/* Returns whether the step's next run has large values and a narrow link (search/hunt/faults/load.c). */
+static bool is_narrow_link_next(const struct aged *a, const struct aged_step *step)
+{
+	return step->kind == STEP_LARGE_VALUES && step->runs == 1 &&
+	       may_keep_link_narrow(search_profile(a->usual), &a->load, &a->o->run);
+}
+
+static bool is_due(const struct aged *a, const struct aged_step *step)
+{
+	const uint64_t cost_us = step->search ? 0 : estimate_us(a, step);
+
+	if (!step->is_open || a->all_runs < FIRST_STEP_RUN)
+		return false;
+	if (step->search)
+		return search_state(step->search) == SEARCH_READY &&
+		       (is_narrow_link_next(a, step) || is_search_due(a, cost_us));
+	if (step->kind == STEP_LARGE_VALUES) /* it costs only a few usual runs */
 		return true;
-	/* Most tests with their own client ignore the variable, so they get no early probe. */
-	return !has_own_client(a) && a->quiet_runs >= FEWEST_QUIET_RUNS &&
-	       (a->quiet_runs >= QUIET_RUNS_PER_KIND * count_fault_kinds(a) || a->quiet_cost >= QUIET_COST);
+	if (step->kind == STEP_CONNECTIONS)
+		return dose_fits_time(&a->account, cost_us) && dose_fits_runs(&a->account, cost_us);
+	return is_probe(step) ? is_probe_due(a, cost_us) : is_search_due(a, cost_us);
 }
 
-/* Creates the search of the step. It has the usual run's seed, so the two differ only by the age. */
-static void begin_step(struct aged *a, enum step step)
+/* Returns whether the first run of a step is under way, so that the account does not have its cost yet. */
+static bool awaits_first_run(const struct aged *a)
 {
-	struct aged_step *own = &a->step[step];
-	json_t *variables = variables_of(a, step);
-	char *name = values_text(variables);
-	const bool has_corpus =
-		!is_probe(step) && a->usual_corpus && corpus_open_beside(&own->corpus, a->usual_corpus, name);
-
-	own->env = values_env_make(&a->o->run.cfg, variables);
-	own->search = search_new(a->o, search_profile(a->usual)->seed, has_corpus ? &own->corpus : NULL);
-	search_avoid(own->search, a->avoidance);
-	free(name);
-	json_decref(variables);
+	for (size_t i = 0; i < a->nsteps; i++)
+		if (a->step[i].is_open && a->step[i].search && search_state(a->step[i].search) == SEARCH_WAITS)
+			return true;
+	return false;
 }
 
-/* Returns the open step that has cost the least and can make a run now, or STEPS if there is none. */
-static enum step cheapest_step(const struct aged *a)
+/*
+ * Returns the step that gets the next run, or NULL. Those that have not begun go first, and then the one that has cost
+ * the least. An aged store has more to show than large values or connections alone, so those count their cost more.
+ */
+static struct aged_step *choose_step(struct aged *a)
 {
-	enum step best = STEPS;
+	constexpr uint64_t unaged_factor = 3;
+	struct aged_step *best = nullptr;
+	uint64_t best_rank = UINT64_MAX;
 
-	for (enum step step = STEP_IDLE_PROBE; step < STEPS; step++) {
-		const struct aged_step *own = &a->step[step];
+	for (struct aged_step *step = a->step; step < a->step + a->nsteps; step++) {
+		const uint64_t cost = step->cost_us * (step->age.writes ? 1 : unaged_factor);
+		const uint64_t rank = step->search ? STEP_TIME_SEARCH + 1 + cost : step->kind;
 
-		if (own->is_open && (!own->search || search_state(own->search) == SEARCH_READY) &&
-		    (best == STEPS || own->cost < a->step[best].cost))
+		if (rank < best_rank && is_due(a, step) && (step->search || !awaits_first_run(a))) {
 			best = step;
+			best_rank = rank;
+		}
 	}
 	return best;
 }
 
-/* Returns the cost of the finished aged runs, without the probes. */
-static uint64_t total_cost(const struct aged *a)
+/* Creates the search of the step. It has the usual run's seed, so the two differ only by the doses. */
+static void begin_step(struct aged *a, struct aged_step *step)
 {
-	return a->step[STEP_SIZE_SEARCH].cost + a->step[STEP_TIME_SEARCH].cost;
+	json_t *variables = variables_of(step);
+	char *name = values_text(variables);
+	const bool has_corpus =
+		!is_probe(step) && a->usual_corpus && corpus_open_beside(&step->corpus, a->usual_corpus, name);
+
+	step->env = values_env_make(&a->o->run.cfg, variables);
+	step->search = search_new(a->o, search_profile(a->usual)->seed, has_corpus ? &step->corpus : NULL);
+	search_avoid(step->search, a->avoidance);
+	free(name);
+	json_decref(variables);
 }
 
 struct search *aged_next(struct aged *a, size_t finds, struct run_config *cfg)
 {
-	const bool has_probed = a->step[STEP_IDLE_PROBE].search || a->step[STEP_PLAIN_PROBE].search;
-	const enum step step = cheapest_step(a);
+	struct aged_step *step;
 
 	a->all_runs++;
 	if (finds > a->finds)
-		a->quiet_runs = a->quiet_cost = 0;
+		a->quiet_runs = a->quiet_us = 0;
 	a->finds = finds;
-	if (step == STEPS || (!has_probed && !is_probe_due(a)) || USUAL_SHARES * total_cost(a) > a->others_cost)
+	step = choose_step(a);
+	if (!step)
 		return NULL;
-	if (!a->step[step].search)
+	if (!step->search)
 		begin_step(a, step);
-	a->step[step].runs++;
-	values_env_use(&a->step[step].env, cfg);
-	return a->step[step].search;
+	step->runs++;
+	values_env_use(&step->env, cfg);
+	return step->search;
 }
 
-/* Returns the step of a trial, or STEPS if it belongs to another search. */
-static enum step step_of(const struct aged *a, const struct trial *t)
+/* Returns the index of a trial's step, or a->nsteps if it belongs to another search. */
+static size_t step_of(const struct aged *a, const struct trial *t)
 {
-	enum step step = STEP_IDLE_PROBE;
+	size_t i = 0;
 
-	while (step < STEPS && !(a->step[step].search && t->cfg.env == (const char *const *)a->step[step].env.env.v))
-		step++;
-	return step;
+	while (i < a->nsteps && !(a->step[i].search && t->cfg.env == (const char *const *)a->step[i].env.env.v))
+		i++;
+	return i;
 }
 
 struct search *aged_search_of(const struct aged *a, const struct trial *t)
 {
-	return step_of(a, t) == STEPS ? NULL : a->step[step_of(a, t)].search;
+	return step_of(a, t) == a->nsteps ? NULL : a->step[step_of(a, t)].search;
 }
 
 void aged_configure(const struct aged *a, struct trial *t)
 {
 	if (t->control)
 		t->growth = FILL_GROWTH;
-	if (is_probe(step_of(a, t))) /* no run continues from a probe */
+	if (is_probe(&a->step[step_of(a, t)])) /* no run continues from a probe */
 		t->cfg.snapshot_points = NULL;
 }
 
 /* ---- results ---- */
 
-/* Returns whether the wait status is the one with which timeout(1) reports its deadline. */
-static bool is_deadline(int status)
-{
-	return WIFEXITED(status) && WEXITSTATUS(status) == STATUS_TIMEOUT;
-}
-
-/* Returns whether a node has exited with an error, even if the run then failed for the lack of that node. */
-static bool has_node_exited(const struct run_result *res)
-{
-	if (*res->stayed_down)
-		return !is_deadline(res->stayed_down_status);
-	return res->cls == CLASS_EXIT && strcmp(res->node, "driver") != 0 && !is_deadline(res->exit_status);
-}
-
-/*
- * Returns whether a failed run without faults shows a bug of the system. It does not if the store has refused the
- * fill, if the run has met a limit or a deadline, or if the test declares that the store may lose keys.
- */
-static bool shows_bug(const struct aged *a, const struct trial *t)
-{
-	const struct run_result *res = &t->res;
-
-	if (res->cls == CLASS_LIMIT || res->cls == CLASS_TIMEOUT)
-		return false;
-	if (res->cls == CLASS_CRASH || res->cls == CLASS_ASSERT || has_defect_symptom(res) || has_node_exited(res))
-		return true;
-	if (res->violation.is_no_expiry || (res->cls == CLASS_LIVENESS && res->workload.has_hung))
-		return true;
-	if (has_own_client(a))
-		return *res->violation.summary ||
-		       (res->cls == CLASS_EXIT && res->setup != SETUP_OPEN && !is_deadline(res->exit_status));
-	return !a->load.may_lose_keys && (*res->violation.summary || !strcmp(res->group, WORKLOAD_LOST_WRITE_GROUP));
-}
-
 void aged_check_setup(struct aged *a, struct trial *t)
 {
-	if (t->control)
-		a->met_limit = t->res.cls == CLASS_LIMIT;
-	if (t->control && t->res.cls != CLASS_PASS && !shows_bug(a, t))
+	if (!t->control)
+		return;
+	a->met_limit = t->res.cls == CLASS_LIMIT;
+	if (t->res.cls != CLASS_PASS && !dose_shows_bug(search_profile(a->usual), &t->res))
 		t->res.cls = CLASS_SETUP;
 }
 
-/* Puts the last entry of `untested` into the short summary too, because its failed run may hide a bug. */
+/* Puts the last entry of `untested` into the short summary too. */
 static void note_last_untested(struct aged *a)
 {
-	a->note = a->note ?: a->untested.v[a->untested.n - 1];
+	buf_addf(&a->notes, "%s%s", a->notes.len ? "; " : "", a->untested.v[a->untested.n - 1]);
 }
 
-static void add_untested(struct aged *a, const char *why)
+static void add_untested_after_run(struct aged *a, const struct aged_step *step, const struct run_result *res)
 {
-	strvec_addf(&a->untested, "an aged store (%s)", why);
-}
+	char *text = doses_text(step);
 
-static void add_untested_after_run(struct aged *a, const struct trial *t)
-{
-	json_t *variables = variables_of(a, step_of(a, t));
-	char *text = values_text(variables), *why = xasprintf("with %s, %s", text, t->res.message);
-
-	add_untested(a, why);
-	if (t->res.cls == CLASS_SETUP)
+	strvec_addf(&a->untested, "an aged store (with %s, %s)", text, res->message);
+	if (res->cls == CLASS_SETUP) /* its failed run may hide a bug */
 		note_last_untested(a);
-	free(why);
 	free(text);
-	json_decref(variables);
+}
+
+/* Returns whether the first run of a step shows that the store or the test cannot take that much. */
+static bool is_refused(const struct run_result *res)
+{
+	const struct size_record *sizes = &res->workload.sizes;
+
+	return res->cls == CLASS_SETUP ||
+	       (res->cls == CLASS_PASS && (sizes->refuses_size || sizes->refuses_connections));
+}
+
+/* Returns the step with the first dose of this kind if the store has refused that, and otherwise NULL. */
+static const struct aged_step *first_refused(const struct aged *a, const struct aged_step *step)
+{
+	for (const struct aged_step *other = a->step; other < step; other++)
+		if (other->kind == step->kind)
+			return other;
+	return nullptr;
+}
+
+/* Handles the first run with large values: it halves them after a refusal, and otherwise opens the next steps. */
+static void learn_large_values(struct aged *a, struct aged_step *step, const struct run_result *res)
+{
+	const bool is_accepted = res->cls == CLASS_PASS && !is_refused(res);
+
+	step->is_open = is_accepted;
+	if (is_refused(res) && step->size / 2 >= LEAST_SIZE) {
+		open_step(a, &(struct aged_step){.kind = STEP_LARGE_VALUES, .size = step->size / 2});
+		return;
+	}
+	if (is_refused(res)) {
+		strvec_addf(&a->untested, "large values (even %" PRId64 " kB were refused: %s)", step->size / 1000,
+			    *res->workload.sizes.refusal ? res->workload.sizes.refusal : res->message);
+		note_last_untested(a);
+	} else if (is_accepted && first_refused(a, step)) {
+		strvec_addf(&a->untested, "larger values (the store accepted %" PRId64 " kB, and refused twice that)",
+			    step->size / 1000);
+		note_last_untested(a);
+	}
+	if (is_accepted)
+		dose_learn_bytes(&a->account, res);
+	open_after_size(a, is_accepted ? step->size : 0);
+}
+
+/* Handles the first run with idle connections, and halves their number after a refusal. */
+static void learn_connections(struct aged *a, struct aged_step *step, const struct run_result *res)
+{
+	struct aged_step half = *step;
+
+	half.connections /= 2;
+	step->is_open = res->cls == CLASS_PASS && !is_refused(res);
+	if (is_refused(res) && half.connections >= LEAST_CONNECTIONS) {
+		open_step(a, &half);
+	} else if (is_refused(res)) {
+		strvec_addf(&a->untested, "idle connections (even %" PRId64 " were refused: %s)", step->connections,
+			    *res->workload.sizes.refusal ? res->workload.sizes.refusal : res->message);
+		note_last_untested(a);
+	} else if (step->is_open && first_refused(a, step)) {
+		strvec_addf(&a->untested,
+			    "more idle connections (the store accepted %" PRId64 ", and refused twice that)",
+			    step->connections);
+		note_last_untested(a);
+	}
+}
+
+/* Returns whether the store has refused the probe. It then opens one with half the values' size, or half the fill. */
+static bool halve_refused_probe(struct aged *a, const struct aged_step *step, const struct run_result *res)
+{
+	const struct fill_progress *fill = &res->workload.fill;
+	struct aged_step half = *step;
+
+	if (res->cls != CLASS_PASS && res->cls != CLASS_SETUP)
+		return fill->stage == FILL_REFUSED;
+	if (res->workload.sizes.refuses_size && step->size / 2 >= LEAST_SIZE && !is_given(a, SIZE_VARIABLE)) {
+		open_probe(a, step->size / 2);
+		return true;
+	}
+	if (fill->stage != FILL_REFUSED)
+		return false;
+	strvec_addf(&a->untested,
+		    "an aged store (write %" PRId64 " of the fill has failed, after the store accepted %" PRId64 " kB)",
+		    fill->writes, fill->accepted_bytes / 1000);
+	note_last_untested(a);
+	half.age.writes = fill->writes / 2;
+	if (!a->is_fill_halved && half.age.writes)
+		open_step(a, &half);
+	a->is_fill_halved = true;
+	return true;
 }
 
 static void add_untested_for_sameness(struct aged *a, const struct fill_progress *fill)
 {
-	struct buf why = {0};
 	char length[32];
 
 	duration_print(fill->length_ns / NS_PER_S * NS_PER_S, length, sizeof length);
 	if (has_own_client(a))
-		buf_adds(&why, "the set-up ignores " FILL_VARIABLE ", or its writes cause no new file operation");
+		strvec_add(&a->untested, "an aged store (the set-up ignores " FILL_VARIABLE
+					 ", or its writes cause no new file operation)");
 	else
-		buf_addf(&why, "%" PRId64 " writes and an age of %s caused no new file operation", fill->writes,
-			 length);
-	add_untested(a, why.data);
-	buf_clear(&why);
+		strvec_addf(&a->untested,
+			    "faults in an aged store (%" PRId64
+			    " writes and an age of %s caused no new file operation)",
+			    fill->writes, length);
+}
+
+/* Opens the aged searches for the new file operations of a probe. Returns false if it has shown none. */
+static bool open_searches(struct aged *a, const struct aged_step *step, const struct run_result *res)
+{
+	const struct observed *usual = &search_profile(a->usual)->seen;
+	struct aged_step size = {.kind = STEP_SIZE_SEARCH, .size = step->size};
+	struct aged_step time = {.kind = STEP_TIME_SEARCH, .size = step->size};
+	struct observed probe;
+
+	observed_view(&res->observed, &probe);
+	size.age = has_own_client(a) ? probe_age_of_client(usual, &probe, step->age.writes)
+				     : probe_age_of_workload(usual, &probe, FILL_WRITES, step->size);
+	if (step->kind == STEP_IDLE_PROBE)
+		time.age = probe_age_of_workload(usual, &probe, FILL_IDLES, step->size);
+	if (size.age.writes)
+		open_step(a, &size);
+	if (time.age.writes)
+		open_step(a, &time);
+	return size.age.writes || time.age.writes;
 }
 
 /* Opens the next steps. A probe that a deadline has ended still shows the operations up to then. */
-static void learn_probe(struct aged *a, const struct trial *t)
+static void learn_probe(struct aged *a, struct aged_step *step, const struct run_result *res)
 {
-	const struct observed *usual = &search_profile(a->usual)->seen;
-	const struct fill_progress *fill = &t->res.workload.fill;
-	const enum step step = step_of(a, t);
-	struct aged_step *size = &a->step[STEP_SIZE_SEARCH], *time = &a->step[STEP_TIME_SEARCH];
-	struct observed probe;
+	const struct fill_progress *fill = &res->workload.fill;
+	struct aged_step plain = *step;
 
-	a->step[step].is_open = false;
-	if (fill->stage == FILL_REFUSED) { /* a longer or faster load could meet the refusal too */
-		char *why = xasprintf("write %" PRId64 " of the fill has failed", fill->writes);
-
-		add_untested(a, why);
-		note_last_untested(a);
-		free(why);
+	step->is_open = false;
+	if (halve_refused_probe(a, step, res))
 		return;
-	}
-	if (t->res.cls == CLASS_SETUP && step == STEP_IDLE_PROBE && fill->stage >= FILL_IDLES) {
-		a->step[STEP_PLAIN_PROBE].is_open = true;
+	if (res->cls == CLASS_SETUP && step->kind == STEP_IDLE_PROBE && fill->stage >= FILL_IDLES) {
+		plain.kind = STEP_PLAIN_PROBE;
+		open_step(a, &plain);
 		return;
 	}
 	if (a->met_limit) { /* a longer or faster load could meet the limit too */
-		add_untested_after_run(a, t);
+		add_untested_after_run(a, step, res);
 		return;
 	}
-	if (t->res.cls == CLASS_PASS && step == STEP_PLAIN_PROBE && !has_own_client(a)) {
+	if (res->cls == CLASS_PASS && !has_own_client(a))
+		strvec_addf(&a->tested, "a fill of %" PRId64 " writes with %" PRId64 " MB", fill->writes,
+			    fill->accepted_bytes / 1000000);
+	if (res->cls == CLASS_PASS && step->kind == STEP_PLAIN_PROBE && !has_own_client(a)) {
 		strvec_addf(&a->untested,
 			    "idle time, after which the test fails (-env " FILL_VARIABLE "=%" PRId64
 			    " -env " AGE_VARIABLE "=" AGE_WHILE_CHEAP_TEXT " shows that)",
-			    probe_writes(&a->load));
+			    step->age.writes);
 		note_last_untested(a);
 	}
-	observed_view(&t->res.observed, &probe);
-	size->age = has_own_client(a) ? probe_age_of_client(usual, &probe, probe_writes(&a->load))
-				      : probe_age_of_workload(usual, &probe, FILL_WRITES);
-	if (step == STEP_IDLE_PROBE)
-		time->age = probe_age_of_workload(usual, &probe, FILL_IDLES);
-	size->is_open = size->age.writes;
-	time->is_open = time->age.writes;
-	if (size->is_open || time->is_open)
+	if (a->is_fill_halved || open_searches(a, step, res))
 		return;
-	if (t->res.cls == CLASS_PASS)
+	if (res->cls == CLASS_PASS)
 		add_untested_for_sameness(a, fill);
 	else
-		add_untested_after_run(a, t);
-}
-
-/* Returns the cost of an aged run, in syscalls. A history also costs about a syscall for each operation. */
-static uint64_t cost_of(const struct aged *a, const struct trial *t)
-{
-	const struct recipe *recipe = t->user;
-	const uint64_t per_write = !a->load.has_large_fill      ? 1
-				   : recipe->start.shared_calls ? LARGE_STATE_COST
-								: LARGE_WRITE_COST;
-
-	return RUN_START_CALLS + recipe_own_calls(recipe, &t->res) + (a->load.has_large_fill ? LARGE_LOAD_COST : 0) +
-	       per_write * (uint64_t)a->step[step_of(a, t)].age.writes;
+		add_untested_after_run(a, step, res);
 }
 
 size_t aged_learn(struct aged *a, struct trial *t)
 {
-	const enum step step = step_of(a, t);
+	const size_t index = step_of(a, t);
+	struct aged_step *step = &a->step[index];
 
-	ENSURE(step < STEPS);
+	ENSURE(index < a->nsteps);
+	a->account.dosed_us += dose_cost_us(&t->res);
 	if (is_probe(step)) {
-		learn_probe(a, t);
+		learn_probe(a, step, &t->res);
 		return 0;
 	}
-	a->step[step].cost += cost_of(a, t);
-	if (t->control && t->res.cls != CLASS_PASS) {
-		add_untested_after_run(a, t);
-		a->step[step].is_open = false;
+	if (!t->control) {
+		step->cost_us += dose_cost_us(&t->res);
+	} else if (step->kind == STEP_LARGE_VALUES) {
+		learn_large_values(a, step, &t->res);
+	} else if (step->kind == STEP_CONNECTIONS) {
+		learn_connections(a, step, &t->res);
+	} else if (t->res.cls != CLASS_PASS) {
+		add_untested_after_run(a, step, &t->res);
+		step->is_open = false;
 	}
-	return search_learn(a->step[step].search, t->user, &t->res, trial_applied(t));
-}
-
-/* Returns whether the test has a store that a hunt can age. The user's own fill or age stays as it is. */
-static bool can_age(const struct aged *a)
-{
-	const struct observed *seen = &search_profile(a->usual)->seen;
-	char *const *env = (char *const *)a->o->run.cfg.env;
-	bool has_files = false;
-
-	if (a->o->watcher || a->o->focus || env_get(env, FILL_VARIABLE) || env_get(env, AGE_VARIABLE))
-		return false;
-	for (size_t i = 0; i < seen->run.nnodes; i++)
-		has_files |= seen->node[i].changes_files;
-	return has_files && search_has_targets(a->usual) && seen->run.startup.said &&
-	       (has_own_client(a) || a->load.has_free_fill);
+	return search_learn(step->search, t->user, &t->res, trial_applied(t));
 }
 
 void aged_count_other(struct aged *a, const struct trial *t)
 {
-	const uint64_t cost = RUN_START_CALLS + recipe_own_calls(t->user, &t->res);
+	const struct profile *profile = search_profile(a->usual);
 
-	if (!search_profile(a->usual))
+	if (!profile)
 		return;
-	if (!a->others_cost) { /* this run has given the usual search its profile */
-		a->load = t->res.workload;
-		a->step[has_own_client(a) ? STEP_PLAIN_PROBE : STEP_IDLE_PROBE].is_open = can_age(a);
-	}
-	a->others_cost += cost;
+	dose_count_usual(&a->account, &t->res, profile->seen.run.startup.calls);
 	a->quiet_runs++;
-	a->quiet_cost += cost;
+	a->quiet_us += dose_cost_us(&t->res);
+	if (a->account.usual_runs == 1) { /* this run has given the usual search its profile */
+		a->load = t->res.workload;
+		open_first(a);
+	}
 }
 
 /* ---- the end ---- */
 
-static void describe_search(const struct aged *a, enum step step, struct hunt_scope *scope)
+static void describe_search(const struct aged_step *step, struct hunt_scope *scope)
 {
-	const struct aged_step *own = &a->step[step];
-	json_t *variables = variables_of(a, step);
-	char *text = values_text(variables);
+	const char *plural = step->runs == 1 ? "" : "s";
+	char *text = doses_text(step);
 
-	strvec_addf(&scope->tested,
-		    "an aged store (%s) in %" PRIu64 " runs, with %u new kind%s of file operation, such as %s", text,
-		    own->runs, own->age.classes, own->age.classes == 1 ? "" : "s", own->age.last);
+	if (step->kind == STEP_LARGE_VALUES)
+		strvec_addf(&scope->tested, "values of up to %" PRId64 " kB in %" PRIu64 " run%s", step->size / 1000,
+			    step->runs, plural);
+	else if (step->kind == STEP_CONNECTIONS)
+		strvec_addf(&scope->tested, "%" PRId64 " idle connections in %" PRIu64 " run%s", step->connections,
+			    step->runs, plural);
+	else
+		strvec_addf(&scope->tested,
+			    "an aged store (%s) in %" PRIu64 " run%s, with %u new kind%s of file operation, such as %s",
+			    text, step->runs, plural, step->age.classes, step->age.classes == 1 ? "" : "s",
+			    step->age.last);
 	free(text);
-	json_decref(variables);
-	scope->aged_runs += own->runs;
+	scope->aged_runs += step->age.writes ? step->runs : 0;
+}
+
+/* Says that the hunt has ended before the step could begin. If only its cost was in the way, it says what has room. */
+static void describe_postponed(struct aged *a, const struct aged_step *step)
+{
+	const int64_t megabytes = probe_bytes(&a->load, step->size, step->age.writes) / 1000000;
+	const uint64_t cost_us = estimate_us(a, step);
+	struct buf text = {};
+	char needed[32];
+
+	if (step->kind == STEP_LARGE_VALUES)
+		buf_adds(&text, "large values");
+	else if (step->kind == STEP_CONNECTIONS)
+		buf_addf(&text, "%" PRId64 " idle connections", step->connections);
+	else if (!is_probe(step))
+		buf_addf(&text, "faults in a store that is aged until its %s", step->age.last);
+	else if (megabytes)
+		buf_addf(&text, "a fill of %" PRId64 " MB", megabytes);
+	else
+		buf_addf(&text, "a fill of %" PRId64 " writes", step->age.writes);
+	duration_print(dose_needed_s(&a->account, cost_us) * NS_PER_S, needed, sizeof needed);
+	if (step->kind == STEP_LARGE_VALUES || a->all_runs < FIRST_STEP_RUN ||
+	    (dose_fits_time(&a->account, cost_us) && dose_fits_runs(&a->account, cost_us))) {
+		strvec_add(&a->untested, text.data);
+	} else {
+		strvec_addf(&a->untested, "%s (it would take over a fifth of this hunt; -for %s%s has room)", text.data,
+			    needed, a->o->run.max_runs ? " without -runs" : "");
+		if (is_probe(step))
+			note_last_untested(a);
+	}
+	buf_clear(&text);
 }
 
 void aged_conclude(struct aged *a, struct hunt_scope *scope)
 {
+	for (struct aged_step *step = a->step; step < a->step + a->nsteps; step++) {
+		if (step->is_open && !step->runs && !has_own_client(a))
+			describe_postponed(a, step);
+		if (step->is_open && !is_probe(step) && step->runs && search_profile(step->search))
+			describe_search(step, scope);
+		if (step->runs && !is_probe(step) && a->usual_corpus)
+			corpus_add_counts(a->usual_corpus, &step->corpus);
+	}
+	for (size_t i = 0; i < a->tested.n; i++)
+		strvec_add(&scope->tested, a->tested.v[i]);
 	for (size_t i = 0; i < a->untested.n; i++)
 		strvec_add(&scope->untested, a->untested.v[i]);
-	scope->note = scope->note ?: a->note;
-	for (enum step step = STEP_SIZE_SEARCH; step < STEPS; step++) {
-		if (a->step[step].runs && a->step[step].is_open)
-			describe_search(a, step, scope);
-		if (a->step[step].runs && a->usual_corpus)
-			corpus_add_counts(a->usual_corpus, &a->step[step].corpus);
-	}
+	if (a->notes.len && scope->note)
+		buf_addf(&a->notes, "; %s", scope->note);
+	scope->note = a->notes.data ?: scope->note;
 }
 
 void aged_free(struct aged *a)
 {
-	for (enum step step = STEP_IDLE_PROBE; step < STEPS; step++) {
-		if (a->step[step].search)
-			search_free(a->step[step].search);
-		values_env_clear(&a->step[step].env);
-		corpus_close(&a->step[step].corpus);
+	for (struct aged_step *step = a->step; step < a->step + a->nsteps; step++) {
+		if (step->search)
+			search_free(step->search);
+		values_env_clear(&step->env);
+		corpus_close(&step->corpus);
 	}
+	strvec_clear(&a->tested);
 	strvec_clear(&a->untested);
+	buf_clear(&a->notes);
 	free(a);
 }

@@ -6,17 +6,35 @@
 #include <stdio.h>
 
 enum {
-	LARGE_WRITES = 1300,  /* about 100 MB in the workload kv, which exceeds the usual thresholds of 64 MiB */
-	SMALL_WRITES = 12000, /* more than the 10,000 entries after which many logs take a snapshot */
-	LEAD_WRITES = 9,      /* the fill ends so many writes before the last new class, which the load then meets */
+	SHORT_WRITES = 1300,    /* about 100 MB in the workload kv, which exceeds the usual thresholds of 64 MiB */
+	KV_WRITE_BYTES = 75000, /* the mean size of those writes */
+	LONG_WRITES = 12000,    /* more than the 10,000 entries after which many logs take a snapshot */
+	LEAD_WRITES = 9,        /* the fill ends so many writes before the last new class, which the load then meets */
+	LARGE_LEAD_WRITES = 2,  /* the same with large values, of which the load has fewer */
 };
 
 /* The idle time ends so long before the last new class. */
 static const int64_t lead_ns = NS_PER_S;
 
-int64_t probe_writes(const struct workload_record *load)
+static int64_t mean_of_large(int64_t size)
 {
-	return load->clients && !load->has_large_fill ? SMALL_WRITES : LARGE_WRITES;
+	return MAX(size * LARGE_MEAN_PERCENT / 100, (int64_t)1);
+}
+
+int64_t probe_writes(const struct workload_record *load, int64_t size, bool is_long)
+{
+	const int64_t large = size ? MIN(LARGE_FILL_BYTES / mean_of_large(size) + 1, (int64_t)LONG_WRITES) : 0;
+
+	if (load->clients && !load->has_short_fill && (is_long || !size))
+		return LONG_WRITES;
+	return large ?: SHORT_WRITES;
+}
+
+int64_t probe_bytes(const struct workload_record *load, int64_t size, int64_t writes)
+{
+	if (size)
+		return MIN(writes * mean_of_large(size), (int64_t)LARGE_FILL_BYTES);
+	return load->has_large_fill ? writes * KV_WRITE_BYTES : 0;
 }
 
 /*
@@ -52,7 +70,7 @@ static bool is_first_of_new(const struct observed *usual, const struct observed 
 }
 
 struct store_age probe_age_of_workload(const struct observed *usual, const struct observed *probe,
-				       enum fill_stage stage)
+				       enum fill_stage stage, int64_t size)
 {
 	const struct event_class *last = NULL;
 	struct store_age age = {0};
@@ -73,7 +91,7 @@ struct store_age probe_age_of_workload(const struct observed *usual, const struc
 		age.age_ns = MAX(last->aged.length_ns - lead_ns, (int64_t)0) / NS_PER_MS * NS_PER_MS;
 		age.writes = last->aged.writes; /* the timer's work may need any part of the data */
 	} else {
-		age.writes = MAX(last->aged.writes - LEAD_WRITES, (int64_t)1);
+		age.writes = MAX(last->aged.writes - (size ? LARGE_LEAD_WRITES : LEAD_WRITES), (int64_t)1);
 	}
 	return age;
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run.sh [long|soak|PART...]: the fill of simrun workload, and the probe and the aged turn of a hunt.
+# run.sh [long|soak|PART...]: the fill and the large values of simrun workload, and how a hunt uses them.
 # shellcheck disable=SC2317 # parts are called by name
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -14,6 +14,7 @@ cat >test.sh <<END
 #!/bin/sh
 SIMRUN_NODE=db \${UNDER-} $python -S -B store.py serve &
 name=\$1 && shift
+echo "the run has \${SIMRUN_IDLE_CONNECTIONS:-no} idle connections"
 simrun workload "\$name" -targets tcp://db:7001 -for 3s -rate 20 "\$@"
 END
 cat >own.sh <<END
@@ -25,19 +26,25 @@ $python -S -B store.py check
 END
 chmod +x test.sh own.sh
 calm=(simrun -faults none)
-hunt=(simrun hunt -j 1 -seed 1 -for 1h -runs 70 -faults crash -json runs.json)
+# These two hunts have no large values and no idle connections, which the parts sizes and connections test.
+small=(-env SIMRUN_VALUE_SIZE=0)
+hunt=(simrun hunt -j 1 -seed 1 -for 1h -runs 70 -faults crash -json runs.json "${small[@]}")
 # A hunt for the tests of the probe alone. Its runs restart nothing, so they are cheap, and five of them follow the probe.
-probe=(simrun hunt -j 1 -seed 1 -for 1h -runs 34 -faults pause:for=10ms..100ms -json runs.json)
+pauses=(simrun hunt -j 1 -seed 1 -for 1h -faults pause:for=10ms..100ms -json runs.json)
+probe=("${pauses[@]}" -runs 34 "${small[@]}")
+large=(-env SIMRUN_VALUE_SIZE=1000000)
 
 # Prints how many of the last hunt's runs had a fill.
-aged_runs() { jq -s 'map(select(.age)) | length' <runs.json; }
+aged_runs() { jq -s 'map(select(.age.SIMRUN_FILL)) | length' <runs.json; }
+# Prints the different values that a variable has had in the last hunt's runs, from the greatest on.
+doses() { jq -rs --arg name "$1" 'map(.age[$name] // empty | tonumber) | unique | reverse | join(" ")' <runs.json; }
 # Prints the guests' variables that age the store in a run directory.
-age_of() { jq -r '[.environment[] | select(test("^SIMRUN_(FILL|AGE)="))] | join(" ")' "$1/run.json"; }
+age_of() { jq -r '[.environment[] | select(test("^SIMRUN_(FILL|AGE|VALUE_SIZE|IDLE_CONNECTIONS)=[^0]"))] | join(" ")' "$1/run.json"; }
 failed_run() { find .simrun -maxdepth 1 -name 'hunt-1-*' | head -1; }
 
 part_fill() {
 	local name crash=(-fault 'crash:node=db,event=setup_complete,lag=1s,downtime=10ms')
-	for name in kv list-append log; do
+	for name in kv list-append log queue; do
 		local test=(-env SEGMENT=3000 "${crash[@]}" ./test.sh "$name")
 		[ "$name" != kv ] || test[1]=SEGMENT=4000000
 		succeeds "$name: a correct store passes with a fill" simrun "${test[@]}" -fill 200
@@ -52,6 +59,43 @@ part_fill() {
 	jq -n --arg store "$python -S -B store.py serve" '{nodes: [{name: "db", cmd: $store}], duration: "1s",
 		workload: {name: "client", generate: {name: "kv", targets: ["tcp://db:7001"], fill: 99}}}' >short.json
 	succeeds 'the duration does not limit the fill' "${calm[@]}" -c short.json
+}
+
+part_payloads() {
+	local name
+	for name in kv log queue; do
+		succeeds "$name: a correct store passes with large values" "${calm[@]}" "${large[@]}" ./test.sh "$name" -for 1s
+		fails_with "$name: a cut one is found" 'damaged value' "${calm[@]}" "${large[@]}" -env BUG=cuts ./test.sh "$name"
+	done
+	succeeds 'a store may ignore the payload' "${calm[@]}" "${large[@]}" -env IGNORE=1 ./test.sh log -for 1s
+	answers 125 'an invalid size' 'invalid SIMRUN_VALUE_SIZE' "${calm[@]}" -env SIMRUN_VALUE_SIZE=1M ./test.sh kv
+}
+
+part_sizes() {
+	rm -rf .simrun
+	exits 1 'a short hunt finds a bug of large values' "${pauses[@]}" -runs 20 -until-fail -env BUG=overflows ./test.sh kv
+	equal 'and shrinking halves them' "$(age_of "$(failed_run)")" SIMRUN_VALUE_SIZE=250000
+	succeeds 'a store may refuse them' "${pauses[@]}" -runs 20 -for 20s -env LIMIT=300000 ./test.sh kv
+	equal 'the hunt then halves them' "$(doses SIMRUN_VALUE_SIZE)" '1000000 500000 250000'
+	says 'and says what the store has accepted' '^note: not tested: larger values \(the store accepted 250 kB'
+	equal 'a fill that takes over a fifth of the hunt is left out' "$(aged_runs)" 0
+}
+
+part_early_fill() {
+	rm -rf .simrun
+	exits 1 'a long hunt fills the store' "${pauses[@]}" -runs 9999 -until-fail -shrink 0 -env BUG=raises \
+		-env SEGMENT=20000000 -env SIMRUN_IDLE_CONNECTIONS=0 ./test.sh log
+	holds 'within its first twenty runs' "$(jq -s length <runs.json) <= 20"
+}
+
+part_connections() {
+	local early=("${pauses[@]}" -runs 9999 -until-fail -shrink 0)
+	rm -rf .simrun
+	exits 1 'a hunt finds a bug of many connections' "${early[@]}" -env BUG=selects ./test.sh kv -fill 0
+	equal 'with 1,100 of them' "$(doses SIMRUN_IDLE_CONNECTIONS)" 1100
+	exits 0 'a store may refuse them' "${pauses[@]}" -runs 9999 -env CLIENTS=600 -until-output 'has 550 idle' \
+		./test.sh kv -fill 0
+	equal 'the hunt then halves them' "$(doses SIMRUN_IDLE_CONNECTIONS)" '1100 550'
 }
 
 part_size() {
@@ -86,7 +130,7 @@ part_correct() {
 part_limits() {
 	local failing=("${probe[@]}" -until-fail -shrink 0)
 	succeeds 'a refused write leaves the status alone' "${probe[@]}" -env BUG=refuses ./test.sh kv
-	equal 'and ends the probe' "$(aged_runs)" 1
+	equal 'and halves the fill' "$(doses SIMRUN_FILL)" '1300 28'
 	says 'which the pass says' '^note: not tested: an aged store \(write [0-9]+ of the fill has failed'
 	succeeds 'a limit of files that an aged load can exceed' "${probe[@]}" -max-files 5M ./test.sh kv
 	equal 'ends the probe too' "$(aged_runs)" 1
@@ -108,6 +152,12 @@ part_shrink() {
 		-fault 'crash:node=db,at=4500ms,downtime=10ms' ./test.sh kv
 	exits 1 'is shrunk' simrun shrink .simrun/seed-1
 	equal 'to one without it' "$(jq '.environment | any(test("^SIMRUN_(FILL|AGE)="))' .simrun/seed-1.shrunk/run.json)" false
+	exits 1 'a run with needlessly large values' "${calm[@]}" "${large[@]}" -env BUG=overflows -env SIMRUN_FILL=20 ./test.sh kv
+	exits 1 'is shrunk too' simrun shrink .simrun/seed-1
+	equal 'to the size that it needs' "$(age_of .simrun/seed-1.shrunk)" SIMRUN_VALUE_SIZE=250000
+	exits 1 'a run with needless idle time' "${calm[@]}" -env BUG=cuts -env SIMRUN_FILL=20 -env SIMRUN_AGE=25h ./test.sh kv
+	exits 1 'is shrunk as well' simrun shrink .simrun/seed-1
+	equal 'to one without that' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_AGE)" 0
 	exits 1 'a run that needs its fill' simrun -env BUG=forgets -env SEGMENT=3000 -env SIMRUN_FILL=200 \
 		-fault 'crash:node=db,event=setup_complete,lag=1s,downtime=10ms' ./test.sh list-append -rate 5 -min-ops 2
 	answers 1 'its find says what it needs' 'needs an aged store' simrun shrink seed-1
@@ -124,7 +174,7 @@ part_expiry() {
 	rm -rf .simrun
 	exits 1 'a run whose keys expire' "${calm[@]}" -env BUG=expires -env SIMRUN_FILL=20 -env SIMRUN_AGE=2h ./test.sh kv -rate 5 -min-ops 2
 	answers 1 'its find names the option' '-retention any' simrun shrink .simrun/seed-1
-	equal 'and keeps the idle time' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_AGE=)" 1
+	equal 'and keeps the idle time that it needs' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_AGE=60m)" 1
 }
 
 part_own_client() {
@@ -134,9 +184,9 @@ part_own_client() {
 }
 
 case ${1:-} in
-'') set -- fill size ;;
-long) set -- correct limits hangs shrink expiry ;;
-soak) set -- time own_client ;;
+'') set -- fill size payloads ;;
+long) set -- sizes early_fill correct limits hangs shrink expiry ;;
+soak) set -- connections time own_client ;;
 esac
 for part; do "part_$part"; done
 done_testing

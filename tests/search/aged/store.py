@@ -1,4 +1,4 @@
-"""A store for the workloads kv, list-append and log, which appends each change to a segment and syncs it.
+"""A store for the workloads kv, list-append, log and queue, which appends each change to a segment and syncs it.
 
 SEGMENT is the size of a segment, and BUG one of these:
   forgets   a restart reads only the newest segment
@@ -13,6 +13,12 @@ SEGMENT is the size of a segment, and BUG one of these:
   merges    after an hour, it moves its full segments away, and a restart then misses them
   tidies    after an hour, it renames its segment, and a restart then misses that
   unsynced  it writes no change to its segment
+  cuts      it keeps only the first 30 kB of a value or a payload
+  overflows it ends with an exception at a value of more than 200 kB
+  selects   it uses select(), which cannot take a descriptor above 1023
+
+It rejects a request of more than LIMIT bytes, and closes each connection beyond CLIENTS. With IGNORE set, it ignores
+payloads.
 """
 
 import json
@@ -24,6 +30,8 @@ import time
 
 BUG = os.environ.get("BUG", "")
 SEGMENT = int(os.environ.get("SEGMENT", "4194304"))
+LIMIT = int(os.environ.get("LIMIT", "9000000"))
+CLIENTS = int(os.environ.get("CLIENTS", "9000"))
 HOUR = 3600
 
 
@@ -34,7 +42,7 @@ class Store:
         self.number, self.size = numbers[-1], 0
         self.values: dict[str, str | None] = {}
         self.first_values: dict[str, str | None] = {}
-        self.lists: dict[str, list[int]] = {}
+        self.lists: dict[str, list[int | str]] = {}
         for number in numbers[-1:] if BUG == "forgets" else numbers:
             self.file = open(f"data/{number}", "ab+", 0)  # noqa: SIM115
             self.file.seek(0)
@@ -47,6 +55,8 @@ class Store:
         for function, key, value in change:
             if function == "append":
                 self.lists.setdefault(str(key), []).append(value)
+            elif function == "pop":
+                del self.lists[key][0]
             elif function == "w":
                 self.values[str(key)] = value
                 self.first_values.setdefault(str(key), value)
@@ -78,21 +88,35 @@ class Store:
 
     def perform(self, request: dict) -> dict:
         kind, key = request["type"], str(request.get("key"))
+        text = request.get("value") if "IGNORE" in os.environ else request.get("payload", request.get("value"))
+        if isinstance(text, str) and len(text) > LIMIT:
+            return {"type": "error", "code": 14, "text": "too large"}
+        if isinstance(text, str) and BUG == "cuts":
+            text = text[:30000]
+        if isinstance(text, str) and BUG == "overflows" and len(text) > 200000:
+            raise OverflowError("the value is too large")
+        if kind == "enqueue":
+            self.transact([["append", key, text]])
+            return {}
+        if kind == "dequeue":
+            head = self.lists.get(key, [])[:1]
+            self.transact([["pop", key, None] for _ in head])
+            return {"value": head[0] if head else None}
         if kind == "read":
             return {"value": self.values.get(key)}
         if kind == "poll":
             ((key, first),) = request["offsets"].items()
-            return {"msgs": {key: list(enumerate(self.lists.get(key, [])))[first : first + 500]}}
+            return {"msgs": {key: list(enumerate(self.lists.get(key, [])))[first : first + 50]}}
         if kind == "txn":
             return {"txn": self.transact(request["txn"])}
         if kind == "send":
-            self.transact([["append", key, request["msg"]]])
+            self.transact([["append", key, text or request["msg"]]])
             return {"offset": len(self.lists[key]) - 1}
         if kind not in ("write", "delete"):
             return {"type": "error", "code": 10}
         if BUG == "refuses" and self.size > SEGMENT:
             return {"type": "error", "code": 14, "text": "quota exceeded"}
-        self.transact([["w", key, request.get("value")]])
+        self.transact([["w", key, text]])
         return {}
 
     def end_hour(self) -> None:
@@ -114,13 +138,17 @@ class Store:
 
 def serve() -> None:
     store, hour_ends = Store(), time.monotonic() + HOUR
-    ready, listener = selectors.DefaultSelector(), socket.create_server(("127.0.0.1", 7001))
+    ready = selectors.SelectSelector() if BUG == "selects" else selectors.DefaultSelector()
+    listener = socket.create_server(("127.0.0.1", 7001))
     ready.register(listener, selectors.EVENT_READ)
     while True:
         if time.monotonic() >= hour_ends:
             store.end_hour()
             hour_ends += 1000 * HOUR
         for key, _ in ready.select(min(hour_ends - time.monotonic(), HOUR)):
+            if key.fileobj is listener and len(ready.get_map()) > CLIENTS:
+                listener.accept()[0].close()
+                continue
             if key.fileobj is listener:
                 ready.register(listener.accept()[0], selectors.EVENT_READ, bytearray())
                 continue

@@ -1,0 +1,18 @@
+/*
+ * Judges a hunt's run that has no faults, but more data, idle time or connections than the test usually has (aged.h).
+ * Such a run can fail only because the store or the test was not made for that much.
+ */
+#ifndef HUNT_VALUES_DOSE_VERDICT_H
+#define HUNT_VALUES_DOSE_VERDICT_H
+
+#include "run/run.h"
+#include "search/hunt/faults/profile.h"
+
+/*
+ * Returns whether the failed run shows a bug of the system. It does not if the run has met a limit or a deadline, or
+ * if the test declares that the store may lose keys. After a refusal, only the end of a server is a bug.
+ * `usual` is the profile of the hunt's first run.
+ */
+bool dose_shows_bug(const struct profile *usual, const struct run_result *res);
+
+#endif

@@ -1,0 +1,36 @@
+/*
+ * The large values of a workload, and its idle connections. Private to workload.c and its neighbours.
+ *
+ * With spec.size, some writes of kv get a value of up to that size, and some of log and queue get a payload. Which ones
+ * follows from the write's number, so the run has the same operations as one without large values.
+ *
+ * A store or a client may have a limit. If the first large value meets an error, or a later read does, the workload
+ * records a *refusal* and makes no further large values. A hunt then tries half the size (search/hunt/values/aged.h).
+ * A timeout is no refusal, because a store that hangs has a bug.
+ */
+#ifndef WORKLOAD_SIZES_H
+#define WORKLOAD_SIZES_H
+
+#include "workload/state.h"
+
+/* An answer has room for so many values of the full size, as a poll may need. */
+enum { LARGE_VALUES_PER_ANSWER = 64 };
+
+/* Gives a request of the fill or the load its large value or payload, if one is due. Returns the request. */
+json_t *sizes_enlarge(struct workload *w, json_t *request);
+/* Returns the length of the request's value or payload; 0 if it has only numbers. */
+int64_t sizes_bytes_of(const struct workload *w, const json_t *request);
+/* Returns whether sizes_enlarge() has made the request large. */
+bool sizes_is_large(const struct workload *w, const json_t *request);
+/* Counts a request that has ended, and records a refusal if its answer shows one. */
+void sizes_note_answer(struct workload *w, const struct client *client, const json_t *request,
+		       const struct answer *answer);
+/* Records a refusal if the client's malformed output, which `what` describes, may be due to a large value. */
+void sizes_note_bad_client(struct workload *w, const char *what);
+
+/* Begins to open the idle connections, or begins the load if the run has none. */
+void begin_idle_connections(struct workload *w);
+/* Begins the load if that is complete, and records whether the target has refused a connection. */
+void continue_connecting(struct workload *w);
+
+#endif
