@@ -24,7 +24,7 @@ const struct fault_kind fault_kinds[] = {
 		.name = "stop", .group = FAULT_NODES, .level = LEVEL_DEFAULT,
 		.flags = KIND_DOWN | KIND_NODES_ONLY | KIND_GRACEFUL | KIND_WHOLE_NODE,
 		.help = "sends SIGTERM to a node, kills what is left after a grace period, and restarts it",
-		.phrase = "{node} is stopped with SIGTERM{for}",
+		.phrase = "{node} is stopped with its stop signal{for}",
 		.params = {NODE, TIME("grace", 0, VCLOCK_NEVER, 1 * MS, 2 * SEC, 1 * SEC, "time from SIGTERM to SIGKILL"), DOWNTIME},
 		.effects = {EFFECT_PROCESSES_KILLED, EFFECT_CONNECTIONS_LOST, EFFECT_SIGKILLS, EFFECT_SIGNALS_UNHANDLED, EFFECTS},
 		.weight = 0.7, .plainer = "crash", .milder = "pause", .mild = {"grace", DOCKER_GRACE, DOCKER_GRACE},

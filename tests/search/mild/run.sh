@@ -42,7 +42,7 @@ shrinks() { # NAME REGEX ARGUMENTS...
 	says "$1" "$2"
 }
 crash=(-fault 'crash:node=web,at=300ms')
-shrinks 'a stop replaces a crash' '(cause|fault):  web is stopped with SIGTERM' "${crash[@]}" sh test.sh drops once
+shrinks 'a stop replaces a crash' '(cause|fault):  web is stopped with its stop signal' "${crash[@]}" sh test.sh drops once
 for server in drains dies; do
 	shrinks "but not if the server $server" '(cause|fault):  web crashes' "${crash[@]}" sh test.sh "$server" once
 done
@@ -57,7 +57,7 @@ exits 0 'a crash: is pinned' simrun pin .simrun/seed-1 known/crash.json
 known=("${hunt[@]}" -runs 30 -known known -faults 'crash,stop')
 answers 0 'a known crash' '^known, in' "${known[@]}" sh test.sh drains once
 answers 0 'a known crash: accepts an unhandled SIGTERM' '^known, in' "${known[@]}" sh test.sh dies once
-answers 1 'a known crash: does not hide a bug of the shutdown' 'is stopped with SIGTERM' "${known[@]}" sh test.sh drops once
+answers 1 'a known crash: does not hide a bug of the shutdown' 'is stopped with its stop signal' "${known[@]}" sh test.sh drops once
 
 jump='{kind: "clock-jump", node: "web", at: "300ms", by: "10s"}'
 idle_crash='{kind: "crash", node: "web", at: "50ms", downtime: "1ms"}'

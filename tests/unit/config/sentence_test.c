@@ -45,8 +45,8 @@ static void test_triggers(void **state)
 		{"crash:node=backup,downtime=1ms,call=rename,path=.new,on=primary,when=1,after",
 		 "backup crashes (simrun kills it) and stays down for 1 ms, just after primary first renames `.new`"},
 		{"stop:node=a,at=2s,downtime=1ms",
-		 "a is stopped with SIGTERM, at 2 s; it restarts 1 ms after it has ended"},
-		{"stop:node=a,at=2s,downtime=forever", "a is stopped with SIGTERM for good, at 2 s"},
+		 "a is stopped with its stop signal, at 2 s; it restarts 1 ms after it has ended"},
+		{"stop:node=a,at=2s,downtime=forever", "a is stopped with its stop signal for good, at 2 s"},
 		{"crash:node=a,at=4.237912s", "a crashes (simrun kills it) and stays down for 1 s, at 4.238 s"},
 		{"crash:node=a,at=0s,lag=20us,downtime=forever",
 		 "a crashes (simrun kills it) and stays down for good, at 20 us"},
@@ -270,10 +270,11 @@ static void test_lasting_faults(void **state)
 	for (const struct fault_kind *kind = fault_kinds; kind < fault_kinds + fault_nkinds(); kind++) {
 		if (!fault_kind_has(kind, "lasts"))
 			continue;
-		assert_true(check_kind(kind, "data=PUT,lasts=retries,times=7", "retr", true));
+		assert_int_equal(check_kind(kind, "data=PUT,lasts=retries,times=7", "retr", true),
+				 strcmp(kind->name, "slow-link") != 0);
 		assert_false(check_kind(kind, "at=3s,lasts=retries", "", true));
 		assert_int_equal(check_kind(kind, "at=3s,lasts=beyond-quiet", "quiet", true),
-				 !strcmp(kind->name, "silence"));
+				 !strcmp(kind->name, "silence") || !strcmp(kind->name, "slow-link"));
 	}
 }
 
