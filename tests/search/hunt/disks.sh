@@ -53,7 +53,8 @@ equal 'which is the given one' "$(disks)" xfs
 # ---- what was stored with posix ----
 # Copies the records of a hunt with -disk posix to the corpus of a default hunt. Earlier releases have stored such records.
 as_by_default() { # POSIX_CORPUS DEFAULT_CORPUS
-	find "$1" -mindepth 2 -maxdepth 2 -name '*.json' ! -name 'tried-*' -exec cp {} "$2"/*/ \;
+	local folders=("$2"/*/)
+	find "$1" -mindepth 2 -maxdepth 2 -name '*.json' ! -name 'tried-*' -exec cp {} "${folders[0]}" \;
 }
 
 rm -rf .simrun
