@@ -10,7 +10,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 if [ $# = 0 ]; then
 	cp -r "$top/bench/scoreboard/manuals" "$work" && cd "$work/manuals"
-	set -- -runs 12 -c simrun.json -disk ext4 -env SAFE=1 ./etcd-serializable.sh
+	set -- -runs 12 -c simrun.json -env SAFE=1 ./etcd-serializable.sh
 fi
 
 measure() { # ARGUMENT...

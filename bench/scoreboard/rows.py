@@ -142,7 +142,7 @@ def script_rows() -> Iterator[Row]:
         options, aim = shlex.split(keys.get("options", "")), f"-faults none {keys['aim']}" if "aim" in keys else ""
         yield Row(name, "shallow", Cause(keys["symptom"]), source, options, aim)
         if aim:
-            yield control(f"{name}-safe", source, [*options, "-disk", "ext4", "-env", "SAFE=1"], aim)
+            yield control(f"{name}-safe", source, [*options, "-env", "SAFE=1"], aim)
 
 
 def stock_rows() -> Iterator[Row]:
