@@ -53,7 +53,7 @@ equal 'which is the given one' "$(disks)" xfs
 # ---- what was stored with posix ----
 # Copies the records of a hunt with -disk posix to the corpus of a default hunt. Earlier releases have stored such records.
 as_by_default() { # POSIX_CORPUS DEFAULT_CORPUS
-	local folders=("$2"/*/)
+	local folders=("$2"/*) # the folder of the records is the first, because that of the counts adds to its name
 	find "$1" -mindepth 2 -maxdepth 2 -name '*.json' ! -name 'tried-*' -exec cp {} "${folders[0]}" \;
 }
 
@@ -69,13 +69,19 @@ sed -i '1a sleep 5' store.sh
 exits 1 'so does the search of a retest, after an edit has moved the bug' simrun retest -j 1 -runs 30 -until-fail posix.pin.json
 mv original.sh store.sh
 
-kept=(sh -c 'SIMRUN_NODE=db sh -c "for w in one two three; do echo step \$w; echo >>log; sync log; sleep 1; done"; true')
-succeeds 'a hunt on posix keeps its runs' "${hunt[@]}" -runs 6 -disk posix -corpus kept-posix "${kept[@]}"
-capture "${hunt[@]}" -runs 1 -corpus kept "${kept[@]}"
+# A hunt keeps the runs in which the node prints a new line.
+cat >logs.sh <<'END'
+: >log; sync
+SIMRUN_NODE=db sh -c '[ ! -s log ] || echo recovering; for i in 1 2 3; do echo >>log; sync log; sleep 1; done' &
+sleep 5
+END
+succeeds 'a hunt on posix keeps its runs' "${hunt[@]}" -runs 6 -disk posix -corpus kept-posix sh logs.sh
+capture "${hunt[@]}" -runs 1 -corpus kept sh logs.sh
 as_by_default kept-posix kept
 rm -rf .simrun
-succeeds 'a default hunt extends them' "${hunt[@]}" -seed 2 -runs 14 -keep -corpus kept "${kept[@]}"
-equal 'but not on posix' "$(disks | grep -c posix)" 0
+succeeds 'a default hunt extends them' "${hunt[@]}" -seed 2 -runs 14 -keep -corpus kept sh logs.sh
+says 'it has read them' '^corpus .*: [1-9][0-9]* records? read'
+equal 'and uses no posix' "$(disks | grep -c posix)" 0
 
 # ---- shrinking ----
 exits 1 'a failure on btrfs needs only a crash' simrun -seed 1 -disk btrfs -fault power:node=db,at=1s,policy=none-lost \
