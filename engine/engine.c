@@ -19,6 +19,7 @@
 #include "symptom/env_hint.h"
 #include "trial/closed_pipe.h"
 
+#include <inttypes.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -42,11 +43,13 @@ struct round {
 	struct job *ready;   /* waits for a lane; or NULL */
 	struct job *costly;  /* see source.set_aside(); or NULL */
 	int64_t costly_debt; /* syscalls that other runs must make before it is resumed */
+	struct job *slow;    /* the list of jobs that patience_postpones() has put off, the latest first */
+	uint64_t slow_due_us; /* the cost of the search at which the next of them is repeated */
 
 	/* The command's round has the lanes and the loop. In that round, `command` points to the round itself. */
 	struct round *command;
 	struct side_job *side; /* in the command's round, the side job whose turn it is; or NULL */
-	unsigned signals;      /* the number of signals that the command had got when this round last looked */
+	unsigned signals;      /* the command's round counts the signals; a side job's has that count as of its start */
 };
 
 /* The command's round while its loop runs, and otherwise NULL. A process has one set of lanes. */
@@ -229,10 +232,40 @@ static void resume_costly(struct round *r)
 	patience_resume(r->en, r->ready);
 }
 
+static void conclude_attempt(struct job *job);
+
+/* Removes the first job from r->slow, and returns it. */
+static struct job *take_slow(struct round *r)
+{
+	struct job *job = r->slow;
+
+	r->slow = job->next_postponed;
+	job->patience->postponed--;
+	return job;
+}
+
+/* Sets the cost that the search must reach before a postponed job gets its full wall-clock limit. */
+static void delay_slow(struct round *r, const struct job *job)
+{
+	r->slow_due_us = r->en->searching.cost_us + (uint64_t)job->trial.cfg.timeout_s * 1000000;
+}
+
+/* Goes on with a job of r->slow if it is due, or if no new trial will start. Returns whether it has done so. */
+static bool resume_slow(struct round *r)
+{
+	if (!r->slow || !has_room(r) || (!r->closed && r->en->searching.cost_us < r->slow_due_us))
+		return false;
+	delay_slow(r, r->slow);
+	conclude_attempt(take_slow(r));
+	return true;
+}
+
 static void fill_lanes(struct round *r)
 {
 	while (may_go_on(r->en) && r->running < width(r)) {
 		close_at_limit(r);
+		if (resume_slow(r))
+			continue;
 		resume_costly(r);
 		r->en->lane = first_free_lane(r);
 		if (!has_room(r) || (!r->ready && (r->closed || !take_next(r))))
@@ -270,10 +303,14 @@ static void drop_trials(struct round *r, uint64_t from_index)
 		release(r, r->ready);
 		r->ready = NULL;
 	}
-	if (r->costly && (!from_index || r->en->tally.found || (r->en->tally.enough && tally_bad(&r->en->tally)))) {
-		release(r, r->costly); /* the verdict no longer needs it */
-		r->costly = NULL;
-	}
+	if (from_index && !r->en->tally.found && !(r->en->tally.enough && tally_bad(&r->en->tally)))
+		return;
+	/* The verdict no longer needs the postponed runs. */
+	if (r->costly)
+		release(r, r->costly);
+	r->costly = NULL;
+	while (r->slow)
+		release(r, take_slow(r));
 }
 
 /* Returns whether -until-fail stops the search at this trial. */
@@ -376,18 +413,13 @@ static void charge(const struct job *job, int64_t limit_s)
 }
 
 /*
- * Handles the end of a job's run: restarts it with other settings, postpones it for making too many syscalls, repeats
- * it to confirm its failure, or delivers its result.
+ * Decides what follows a job's attempt: restarts it with other settings, postpones it for making too many syscalls,
+ * repeats it to confirm its failure, or delivers its result.
  */
-static void run_ended(struct job *job)
+static void conclude_attempt(struct job *job)
 {
 	struct round *r = job->round;
-	const int64_t limit_s = job->trial.cfg.timeout_s;
 
-	r->running--;
-	patience_restore(job);
-	charge(job, limit_s);
-	r->costly_debt = patience_debt(r->costly_debt, job);
 	if (job->is_copy) {
 		release(r, job);
 	} else if (full_disk_ended(&job->trial.res)) {
@@ -410,6 +442,37 @@ static void run_ended(struct job *job)
 			confirm_end(r->en, r->source, job);
 		finish(r, job);
 	}
+}
+
+/* Puts off the repetition of a job that has reached the lowered wall-clock limit `limit_s`. */
+static void postpone_slow(struct round *r, struct job *job, int64_t limit_s)
+{
+	if (!r->en->o->quiet)
+		reporter_message(&r->en->reporter,
+				 "run %" PRIu64 " has not ended after %" PRId64 " s; it is repeated later with more time",
+				 job->trial.run, limit_s);
+	if (!r->slow)
+		delay_slow(r, job);
+	job->next_postponed = r->slow;
+	r->slow = job;
+	job->patience->postponed++;
+	r->source->set_aside(r->source->ctx, &job->trial);
+}
+
+/* Charges the attempt of a job that has just ended, and concludes it now or later. */
+static void run_ended(struct job *job)
+{
+	struct round *r = job->round;
+	const int64_t limit_s = job->trial.cfg.timeout_s;
+
+	r->running--;
+	patience_restore(job);
+	charge(job, limit_s);
+	r->costly_debt = patience_debt(r->costly_debt, job);
+	if (!job->is_copy && !r->closed && patience_postpones(r->source, job, limit_s))
+		postpone_slow(r, job, limit_s);
+	else
+		conclude_attempt(job);
 }
 
 /* ---- all trials of a source ---- */
@@ -451,7 +514,7 @@ static bool advance(struct round *r)
 	fill_lanes(r);
 	if (!may_go_on(r->en)) /* a trial that could not be started holds its lane too */
 		drop_trials(r, 0);
-	return r->running || r->ready || r->costly || (!r->closed && may_go_on(r->en));
+	return r->running || r->ready || r->costly || r->slow || (!r->closed && may_go_on(r->en));
 }
 
 /*
@@ -523,7 +586,7 @@ static void handle_news(struct round *r)
 		run_ended(container_of(t, struct job, trial));
 }
 
-/* Is the one loop, which makes the runs of the command's round and of all side jobs. */
+/* Makes the runs of the command's round and of all side jobs, until none is left. This is the engine's only loop. */
 static void run_round(struct round *r)
 {
 	ENSURE(!looping);

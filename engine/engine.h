@@ -49,8 +49,9 @@ struct source {
 	bool (*knows)(void *ctx, const struct run_result *res);
 	/*
 	 * Receives the partial result of a trial that has reached cfg.until_calls, and that the engine will run to its
-	 * end later. The engine postpones one such trial at a time; result() gets the others as they are. May be NULL
-	 * if no trial has that limit.
+	 * end later. The engine postpones one such trial at a time; result() gets the others as they are. It also
+	 * receives a trial that has computed until its short wall-clock limit, and that the engine will repeat later.
+	 * May be NULL if no trial has until_calls.
 	 */
 	void (*set_aside)(void *ctx, struct trial *t);
 
@@ -68,6 +69,7 @@ struct source {
 struct patience {
 	bool met_slow_run;     /* such a run has ended when it was repeated with the full limit */
 	bool met_endless_run;  /* such a run has reached the full limit too */
+	unsigned postponed;    /* the number of such runs whose repetition the engine has put off */
 	struct groups endless; /* the symptoms of those endless runs that were reported */
 };
 

@@ -31,6 +31,7 @@ struct job {
 	bool is_aside;
 	int64_t whole_limit_s; /* while cfg.timeout_s is the short limit; otherwise 0 */
 	bool reached_short_limit;
+	struct job *next_postponed; /* while it waits for its repetition; see patience_postpones() */
 	bool is_costly; /* it was set aside, and now runs to its end */
 	bool was_cut;   /* an earlier attempt has reached its wall-clock limit */
 };
@@ -99,6 +100,11 @@ void patience_restore(struct job *job);
  * full one. If so, prepares the job's configuration for that.
  */
 bool patience_repeats(struct job *job);
+/*
+ * Returns whether the repetition of an attempt that has computed until its lowered limit is to wait. Otherwise that
+ * repetition could take most of a search that is limited by time.
+ */
+bool patience_postpones(const struct source *source, const struct job *job, int64_t limit_s);
 /*
  * Returns whether the attempt reached the full wall-clock limit only because the host is overloaded. If so, gives the
  * job a longer limit.

@@ -3,7 +3,8 @@
  * allow for a busy host. So a search's runs first get a short limit, and a run that reaches it is repeated with the
  * full limit. If it then ends, it was only slow, and no further run gets the short limit. If it does not, later runs
  * that reach the short limit need no repetition: either they only serve a search, which draws no conclusion from them,
- * or they have the symptom of a timeout that was reported.
+ * or they have the symptom of a timeout that was reported. In a hunt that is limited by time, the repetition waits
+ * until other runs have had as much time as it may take.
  *
  * A hunt's runs also stop at a number of syscalls. Such a run is *costly*. engine.c postpones it, unless -throttle
  * makes it affordable.
@@ -31,7 +32,9 @@ void patience_allow_growth(const struct engine *en, const struct source *source,
 void patience_shorten(struct job *job, int64_t usual_ms)
 {
 	struct run_config *cfg = &job->trial.cfg;
-	const int64_t short_s = SHORT_EXTRA_S + SHORT_FACTOR * expected_ms(job, usual_ms) / 1000;
+	/* While one such run is postponed, the next one that is slow is probably endless too. */
+	const int64_t extra_s = job->patience->postponed ? 1 : SHORT_EXTRA_S;
+	const int64_t short_s = extra_s + SHORT_FACTOR * expected_ms(job, usual_ms) / 1000;
 
 	ENSURE(!job->whole_limit_s);
 	if (!job->trial.may_be_cut || !usual_ms || short_s >= cfg->timeout_s || job->patience->met_slow_run)
@@ -54,6 +57,26 @@ void patience_restore(struct job *job)
 	job->whole_limit_s = 0;
 }
 
+static bool needs_repetition(const struct job *job)
+{
+	const struct patience *p = job->patience;
+
+	if (!job->reached_short_limit)
+		return false;
+	return job->is_aside ? !p->met_endless_run && !p->postponed : !groups_cover(&p->endless, &job->trial.res);
+}
+
+bool patience_postpones(const struct source *source, const struct job *job, int64_t limit_s)
+{
+	/* If more runs reach the limit, they may all be merely slow, which only a repetition shows. */
+	constexpr unsigned POSTPONED_MAX = 3;
+	const struct run_result *res = &job->trial.res;
+	const bool has_computed = 2 * (res->supervisor_us + res->guests_us) >= limit_s * 1000000;
+
+	return source->set_aside && source->for_ms && !job->trial.control && !job->is_costly && has_computed &&
+	       needs_repetition(job) && !run_wants_restart(res) && job->patience->postponed < POSTPONED_MAX;
+}
+
 bool patience_repeats(struct job *job)
 {
 	struct patience *p = job->patience;
@@ -68,7 +91,7 @@ bool patience_repeats(struct job *job)
 		if (!job->is_aside)
 			groups_add(&p->endless, t->cfg.seed, &t->res);
 	}
-	if (!job->reached_short_limit || (job->is_aside ? p->met_endless_run : groups_cover(&p->endless, &t->res)))
+	if (!needs_repetition(job))
 		return false;
 	/* Without these instruments, the repetition is also the confirmation. */
 	t->cfg.snapshot_points = NULL;

@@ -292,7 +292,7 @@ static void result(void *ctx, struct trial *t)
 }
 
 /*
- * Lets the search learn from a run that was stopped for its cost, before it is finished. Otherwise the search would
+ * Lets the search learn from a run that was stopped for its cost or its time, before it is finished. Otherwise the search would
  * choose more such runs.
  */
 static void set_aside(void *ctx, struct trial *t)
@@ -422,7 +422,7 @@ static void compare_conversations(struct hunt *h)
 	h->en.held_ms += spent_ms;
 }
 
-/* Is the side job that tries a failed run without faults under other seeds. */
+/* Tries a failed run without faults under other seeds. It runs as a side job. */
 static void retry_baseline(void *ctx)
 {
 	struct hunt *h = ctx;
@@ -435,7 +435,7 @@ static void retry_baseline(void *ctx)
 	h->chore = NULL;
 }
 
-/* Is the side job that stores the messages of the next find. */
+/* Stores the messages of the next find. It runs as a side job. */
 static void complete_find(void *ctx)
 {
 	struct hunt *h = ctx;
