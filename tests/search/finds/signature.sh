@@ -106,6 +106,7 @@ build() { # FUNCTION [SED_SCRIPT]
 # because a race between two syscalls can also show at the line of the other one, which the pin does not accept.
 pin_accepts() { # HUNT...
 	capture "$@" -known known -json runs.json ./races
+	equal '... only a new find fails the hunt' $? "$(jq -s 'if all(.known) then 0 else 1 end' finds.json)"
 	equal '... the pin accepts it' "$(jq -sr 'first(.[] | select(.verdict == "fail")).known' runs.json)" known/bug.pin.json
 	equal '... and no new find has its cause' "$(jq -s --slurpfile pin known/bug.pin.json \
 		'map(select((.known | not) and .causes[0].key == $pin[0].causes[0].key)) | length' finds.json)" 0
