@@ -136,17 +136,20 @@ void avoidance_learn(struct avoidance *a, const struct causes *causes, const str
 {
 	const struct cause *best = NULL;
 	const struct plan_entry *last = NULL;
+	bool needs_error = false;
 
 	for (size_t i = 0; i < causes->n; i++)
 		if (causes->v[i].remedy && (!best || (causes->v[i].proved && !best->proved)))
 			best = &causes->v[i];
-	plan_each(entry, plan)
+	plan_each(entry, plan) {
+		needs_error |= fault_kind_fails_disk(entry->spec.kind) && plan_had_effect(entry);
 		if (is_crash_point(&entry->spec) && plan_had_effect(entry) &&
 		    (!last || plan_fired_at(entry) >= plan_fired_at(last)))
 			last = entry;
+	}
 	if (best)
 		add_remedy(a, best->remedy);
-	else if (last && !plan_is_chain(plan))
+	else if (last && !plan_is_chain(plan) && !needs_error)
 		add_crash_point(a, last);
 }
 

@@ -16,7 +16,7 @@ struct avoidance {
 /*
  * Records in *a how later runs can avoid a failure with these causes and this plan: by a remedy of the causes or, if
  * they have none, by leaving out the last crash point of the plan. It records no crash point of a long chain of faults
- * (plan_is_chain()).
+ * (plan_is_chain()), or of a plan with a disk error, where the restart only leads to that error or shows its damage.
  */
 void avoidance_learn(struct avoidance *a, const struct causes *causes, const struct plan *plan);
 /*

@@ -394,6 +394,12 @@ static void draft_pairs(struct draft *d)
 	if (ss->turn == AT_STARTUP && !fault_spec_number(&spec, "isolation")) {
 		fault_spec_put(&spec, "at", d->profile->seen.run.first_ns);
 		recipe_add_fault(d->trial, &spec, d->profile->seen.run.first_ns);
+	} else if (ss->turn == AT_LOAD && owns_errors(ss)) {
+		/* A failed write can damage only what the store already holds, so its first try must not come first. */
+		const int64_t at_ns = MAX(draft_random_time(d, 10, 40).time_ns, profile_load_start_ns(d->profile));
+
+		fault_spec_put(&spec, "at", at_ns);
+		recipe_add_fault(d->trial, &spec, at_ns);
 	} else {
 		draft_add_for_load(d, &spec);
 	}
