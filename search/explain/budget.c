@@ -25,7 +25,7 @@ bool budget_overtakes(struct claim later, struct claim earlier)
  */
 static uint64_t advance_us(struct balance b)
 {
-	constexpr uint64_t ADVANCE_RUNS = 60;
+	constexpr uint64_t ADVANCE_RUNS = 120;
 	constexpr uint64_t ADVANCE_MAX_US = 10000000;
 
 	return MIN(ADVANCE_RUNS * b.usual_us, ADVANCE_MAX_US);

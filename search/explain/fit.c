@@ -6,8 +6,12 @@
 #include "search/explain/likely/triage_likely.h"
 #include "search/hunt/recipe.h"
 #include "search/explain/runs.h"
+#include "search/explain/finds/find_sites.h"
+#include "search/explain/finds/find_values.h"
 #include "search/explain/finds/signature.h"
 #include "symptom/anomalies.h"
+
+#include <string.h>
 
 /*
  * These limit the shrinks for one symptom, the runs with only milder faults for one find, and the shrinks that try to
@@ -22,16 +26,26 @@ bool triage_has_avoided(const struct trial *t, const struct find *find)
 	return recipe->avoids && t->run > find->avoided_after && !avoidance_is_empty(&find->avoidance);
 }
 
+/*
+ * Returns whether the find needs the failure of a syscall that has not failed in the run. The run may then show another
+ * bug, since each error has its own handling. A pin is compared by experiment instead, as its program may have changed.
+ */
+static bool lacks_failed_call(struct trial *t, const struct find *find)
+{
+	return !find->pin && find_is_minimal(find) && sites_lack_disk_error(&find->record.plan, trial_applied(t));
+}
+
 bool triage_rules_out(struct trial *t, const struct find *find)
 {
-	return signature_rules_out(signature(find), signature_of_run(t)) ||
+	return signature_rules_out(signature(find), signature_of_run(t)) || lacks_failed_call(t, find) ||
 	       (find_has_proved_sync(find) && triage_has_avoided(t, find));
 }
 
 bool triage_has_new_cause(const struct triage *tr, struct trial *t, size_t group)
 {
 	for (size_t i = 0; i < tr->finds.n; i++)
-		if (find_has_group(tr->finds.v[i], group) && !triage_rules_out(t, tr->finds.v[i]))
+		if (find_has_group(tr->finds.v[i], group) && !triage_rules_out(t, tr->finds.v[i]) &&
+		    !find_values_lack(&tr->finds.v[i]->record.causes, &t->cfg, false))
 			return false;
 	return finds_of_group(&tr->finds, group) != NULL;
 }
@@ -85,7 +99,7 @@ bool triage_fits(struct trial *t, const struct find *find)
 		return false;
 	if (find->tolerated && recipe_stall_ns(t->user) < find->stall_ns)
 		return false;
-	return signature_fits(signature(find), signature_of_run(t)) &&
+	return signature_fits(signature(find), signature_of_run(t)) && !lacks_failed_call(t, find) &&
 	       !(find->avoidance.remedy && triage_has_avoided(t, find));
 }
 
@@ -167,6 +181,27 @@ bool triage_wants_sample(const struct triage *tr, struct trial *t, size_t group)
 	return tr->samples[group] < SAMPLES_MAX && triage_left_ms(tr) > 0;
 }
 
+bool triage_is_unnamed_stop(const struct trial *t)
+{
+	return t->res.cls == CLASS_EXIT && t->res.unnamed_stop && outcome_unclear(&t->res);
+}
+
+struct find *triage_same_unnamed_stop(const struct triage *tr, const struct trial *t, size_t group)
+{
+	const struct find *own = finds_of_group(&tr->finds, group);
+
+	if (!triage_is_unnamed_stop(t) || (own && find_is_accepted(own)))
+		return NULL;
+	for (size_t i = 0; i < tr->finds.n; i++) {
+		struct find *find = tr->finds.v[i];
+
+		if (find_is_unnamed_stop(find) && !find_is_accepted(find) &&
+		    !strcmp(find->record.failure.node, tr->finds.groups.v[group].failure.node))
+			return find;
+	}
+	return NULL;
+}
+
 /*
  * Returns the find that the run's symptom belongs to, or NULL if further runs must decide. A run never joins a known or
  * tolerated find here unless it can have that find's cause, however many were examined before, or a new bug would be
@@ -206,6 +241,10 @@ struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_
 
 struct find *triage_find_without_runs(const struct triage *tr, struct trial *t, size_t group)
 {
+	struct find *stop = triage_same_unnamed_stop(tr, t, group);
+
+	if (stop)
+		return stop;
 	if (triage_hiding_find(tr, t, group) || triage_find_with_longer_chain(tr, t, group) ||
 	    triage_run_is_likelier(tr, t, group))
 		return NULL;

@@ -21,7 +21,10 @@ bool triage_fits(struct trial *t, const struct find *find);
  * or an action that the find needs.
  */
 bool triage_rules_out(struct trial *t, const struct find *find);
-/* Returns whether the symptom has finds, and triage_rules_out() holds for each of them. */
+/*
+ * Returns whether the symptom has finds, and each of them either needs a value of -vary that the run lacks, or is ruled
+ * out by triage_rules_out().
+ */
 bool triage_has_new_cause(const struct triage *tr, struct trial *t, size_t group);
 /*
  * Returns whether triage should make further runs to check that a run which could have the find's cause really has it.
@@ -57,6 +60,13 @@ bool triage_was_overtaken(const struct triage *tr, const struct trial *t, size_t
  * few such shrinks have shown nothing new. When time is up, only a run that certainly has a new cause is still wanted.
  */
 bool triage_wants_sample(const struct triage *tr, struct trial *t, size_t group);
+/* Returns whether the run has failed only because a node has exited after a disk error without naming that error. */
+bool triage_is_unnamed_stop(const struct trial *t);
+/*
+ * Returns the find that already shows such a stop of the same node, or NULL. A store has as many messages as syscalls
+ * that can fail, but one change of its logging or one option settles them all.
+ */
+struct find *triage_same_unnamed_stop(const struct triage *tr, const struct trial *t, size_t group);
 /* Returns the find that the run's symptom belongs to, or NULL if further runs must decide. */
 struct find *triage_obvious_find(const struct triage *tr, struct trial *t, size_t group);
 /* Does the same, but also returns NULL if further runs could show that this run is a better find than that. */

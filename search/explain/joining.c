@@ -125,6 +125,13 @@ bool join_later_find(void *ctx, int *signal)
 
 /* ---- by the cause ---- */
 
+void join_finds(const struct triage *tr, struct find *into, struct find *other)
+{
+	if (avoidance_is_empty(&into->avoidance))
+		into->avoided_after = tr->started;
+	find_absorb(into, other);
+}
+
 /* Returns whether runs like the find's own have passed with the same remedy as `named` has. */
 static bool has_verified(const struct find *find, const struct find *named)
 {
@@ -134,7 +141,8 @@ static bool has_verified(const struct find *find, const struct find *named)
 }
 
 /*
- * A known or tolerated find never ends a shrink, because only a whole one may accept a failure. Nor does any find of
+ * Compares the cause that a shrink has named with those of the earlier finds, and lets the run join the one that has
+ * it. A known or tolerated find never ends a shrink, because only a whole one may accept a failure. Nor does any find of
  * `simrun flaky`, which rates each shrunk run before it compares it.
  */
 enum cause_news join_by_cause(void *ctx, struct find_record *named, bool is_final)
@@ -151,9 +159,7 @@ enum cause_news join_by_cause(void *ctx, struct find_record *named, bool is_fina
 	if (alike && !find_is_accepted(alike) &&
 	    (is_final || signature_shares_cause(signature(alike), signature(own)))) {
 		if (!triage_would_replace(x, alike, own)) {
-			if (avoidance_is_empty(&alike->avoidance))
-				alike->avoided_after = x->tr->started;
-			find_absorb(alike, own);
+			join_finds(x->tr, alike, own);
 			x->joined = alike;
 			return CAUSE_HAS_FIND;
 		}

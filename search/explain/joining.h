@@ -16,5 +16,7 @@ struct find *join_by_remedy(const struct exam *x, size_t from);
 bool join_later_find(void *ctx, int *signal);
 /* Implements shrink_guide.compare() for the struct exam `ctx`. It sets exam.joined if the shrink is to end. */
 enum cause_news join_by_cause(void *ctx, struct find_record *named, bool is_final);
+/* Merges `other` into `into` with find_absorb(), and records from which run on the search avoids the result. */
+void join_finds(const struct triage *tr, struct find *into, struct find *other);
 
 #endif

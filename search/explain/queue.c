@@ -40,22 +40,30 @@ static enum urgency urgency_of(struct exam *x)
 	return is_new && !outcome_unclear(&x->t->res) ? URGENCY_NEW : URGENCY_SPARE;
 }
 
-/* Returns what a run like this one costs as a branch of the search's start-up, which is what most further runs are. */
-static uint64_t cost_as_branch(const struct trial *t)
+/*
+ * Returns what one further run of the examination will cost. Until it has made a few, that is the cost of the failed
+ * run as a branch of the search's start-up. About half of the further runs pass, and cost no more than a usual one.
+ */
+static uint64_t expected_run_us(const struct exam *x)
 {
-	return run_cost_us(&(struct run_result){.calls = recipe_own_calls(t->user, &t->res), .branch.is_branch = true});
+	constexpr uint64_t MEASURED_RUNS = 4;
+	const struct run_result branch = {.calls = recipe_own_calls(x->t->user, &x->t->res), .branch.is_branch = true};
+	const uint64_t own_us = run_cost_us(&branch);
+
+	if (x->job && x->job->spent.runs >= MEASURED_RUNS)
+		return x->job->spent.cost_us / x->job->spent.runs;
+	return (own_us + MIN(own_us, triage_balance(x->tr).usual_us)) / 2;
 }
 
 /* Returns how many runs the explanation of such a run usually takes. Naming and proving a missing sync take most. */
 static uint64_t expected_runs(struct trial *t)
 {
-	enum : uint64_t { FIXED_RUNS = 6, RUNS_PER_FAULT = 3, RUNS_FOR_LOSSES = 20, CHAIN_RUNS = 100 };
+	enum : uint64_t { FIXED_RUNS = 6, RUNS_PER_FAULT = 3, RUNS_FOR_LOSSES = 20, RUNS_MAX = 100 };
 	const struct plan *plan = trial_applied(t);
+	const uint64_t per_fault = (plan_is_chain(plan) ? 2 : 1) * RUNS_PER_FAULT;
 
-	if (plan_is_chain(plan))
-		return CHAIN_RUNS;
-	return FIXED_RUNS + RUNS_PER_FAULT * plan_count_faults(plan, INT64_MAX) +
-	       (t->res.disks.len ? RUNS_FOR_LOSSES : 0);
+	return MIN(FIXED_RUNS + per_fault * plan_count_faults(plan, INT64_MAX) + (t->res.disks.len ? RUNS_FOR_LOSSES : 0),
+		   (uint64_t)RUNS_MAX);
 }
 
 static struct claim claim_of(const struct exam *x)
@@ -65,7 +73,7 @@ static struct claim claim_of(const struct exam *x)
 	const bool has_decided = x->urgency == URGENCY_DECIDES && x->shrinking && !x->has_pin;
 
 	return (struct claim){.urgency = has_decided ? URGENCY_NEW : x->urgency,
-			      .run_us = cost_as_branch(x->t),
+			      .run_us = expected_run_us(x),
 			      /* One that has outlasted its estimate is seldom about to end. */
 			      .runs_left = MAX(expected - MIN(runs, expected), runs / 3),
 			      .has_begun = x->job,
@@ -73,8 +81,8 @@ static struct claim claim_of(const struct exam *x)
 }
 
 /*
- * Returns whether the run at `index` must leave its turn to an earlier one with one of its symptoms. That one's find
- * will probably explain it too.
+ * Returns whether the run at `index` must leave its turn to an earlier one with one of its symptoms, or with an
+ * unnamed stop like its own. That one's find will probably explain it too.
  */
 static bool waits_for_earlier(const struct triage *tr, size_t index)
 {
@@ -82,7 +90,8 @@ static bool waits_for_earlier(const struct triage *tr, size_t index)
 
 	for (size_t earlier = 0; !x->job && earlier < index; earlier++)
 		for (size_t i = 0; i < x->ngroups; i++)
-			if (has_group(tr->exams[earlier], x->groups[i]) &&
+			if ((has_group(tr->exams[earlier], x->groups[i]) ||
+			     (triage_is_unnamed_stop(x->t) && triage_is_unnamed_stop(tr->exams[earlier]->t))) &&
 			    !budget_overtakes(claim_of(x), claim_of(tr->exams[earlier])))
 				return true;
 	return false;
@@ -146,11 +155,7 @@ static bool is_full(const struct triage *tr)
 	return queue_count_waiting(tr) >= tr->o->run.jobs + (tr->o->known ? 0 : WAITING_MAX);
 }
 
-/*
- * Returns whether explaining gets every run that it asks for. It does if the user wants only the first failures, and
- * under a command such as `simrun flaky`, which gives each hunt only a slice of its time.
- */
-static bool ignores_account(const struct triage *tr)
+bool queue_ignores_account(const struct triage *tr)
 {
 	const struct run_options *o = &tr->o->run;
 
@@ -170,7 +175,7 @@ static void examine(void *ctx)
 
 struct side_job *queue_choose(struct triage *tr, bool is_last)
 {
-	const bool is_free = is_last || ignores_account(tr);
+	const bool is_free = is_last || queue_ignores_account(tr);
 	struct exam *first = nullptr;
 
 	for (size_t i = 0; tr->finds_changed && i < tr->nexams; i++)

@@ -36,6 +36,11 @@ void queue_remove(struct exam *x);
 bool queue_has_announced(const struct triage *tr, size_t group);
 /* Returns the number of runs whose examination has not begun. */
 size_t queue_count_waiting(const struct triage *tr);
+/*
+ * Returns whether explaining gets every run that it asks for. It does if the search has ended, if too many runs wait,
+ * if the user wants only the first failures, and under `simrun flaky`, which gives each hunt only a slice of its time.
+ */
+bool queue_ignores_account(const struct triage *tr);
 /* Implements source.side_job(): returns the job of the run that is to be examined now, or NULL if the search goes on.
  */
 struct side_job *queue_choose(struct triage *tr, bool is_last);

@@ -141,6 +141,7 @@ void triage_shrink(struct exam *x, struct find *find, const char *to)
 	struct triage *tr = x->tr;
 	const struct shrink_guide guide = {.ctx = x,
 					   .knows_syncs = has_proved_sync(&tr->finds),
+					   .delays_search = !queue_ignores_account(tr),
 					   .is_late = is_late,
 					   .may_polish = may_polish,
 					   .has_joined = join_later_find,

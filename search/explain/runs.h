@@ -8,6 +8,7 @@
 int64_t triage_left_ms(const struct triage *tr);
 /* Returns whether the search would still start runs, because it has reached none of its limits. */
 bool triage_search_goes_on(const struct triage *tr);
+/* Returns what the search and the explaining have cost so far, and the mean cost of a run that passes. */
 struct balance triage_balance(const struct triage *tr);
 /*
  * Returns whether the budget allows an optional run, which only assigns runs to finds more exactly. Outside an

@@ -95,6 +95,9 @@ static void attribute(struct triage *tr, struct trial *t, struct find *find, siz
 	}
 	if (t->kept)
 		find->examined_run = t->run;
+	/* An unnamed stop does not give the find its group, because a clear failure may have the same last words. */
+	if (!find_has_group(find, group))
+		find_add_also(find, failure_of_group(tr, group)->text);
 	if (avoidance_is_empty(&find->avoidance))
 		find->avoided_after = tr->started;
 	find_learn(find, trial_applied(t));
@@ -133,8 +136,8 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 		find = triage_find_without_runs(tr, t, g);
 		t->kept |= !find;
 		needs_dir |= !find || !find->record.dir;
-		has_new_find |=
-			!finds_of_group(&tr->finds, g) && !queue_has_announced(tr, g) && !triage_may_tolerate(tr, t);
+		has_new_find |= !find && !finds_of_group(&tr->finds, g) && !queue_has_announced(tr, g) &&
+				!triage_may_tolerate(tr, t);
 	}
 	if (needs_dir)
 		t->dir = xstrdup(dir);
@@ -146,7 +149,7 @@ bool triage_add(struct triage *tr, struct trial *t, const char *dir)
 	/* Assign the run now, or queue it for triage_examine(). */
 	for (size_t g = 0; !t->kept && g < groups->n; g++)
 		if (is_in(tr, t, g))
-			attribute(tr, t, triage_obvious_find(tr, t, g), g);
+			attribute(tr, t, triage_same_unnamed_stop(tr, t, g) ?: triage_obvious_find(tr, t, g), g);
 	if (t->kept)
 		queue_add(tr, t);
 	return groups->n > before;
@@ -319,12 +322,10 @@ static struct find *find_by_shrinking(struct exam *x, size_t group, size_t posit
 	if (!alike || triage_find_is_likelier(tr, fresh, alike))
 		return finds_append(&tr->finds, fresh);
 	tr->samples[group] += has_new_cause; /* such a shrink counts only if it was in vain */
-	if (avoidance_is_empty(&alike->avoidance))
-		alike->avoided_after = tr->started;
 	if (fresh->record.shrunk && !(triage_would_replace(x, alike, fresh) && find_take_if_simpler(alike, fresh)) &&
 	    strcmp(fresh->record.dir, x->t->dir) != 0)
 		remove_tree_at(AT_FDCWD, fresh->record.dir);
-	find_absorb(alike, fresh);
+	join_finds(tr, alike, fresh);
 	return alike;
 }
 
@@ -382,6 +383,10 @@ static void examine_symptom(struct exam *x, size_t group, size_t position)
 		x->t->cfg.giving_up = GIVING_UP_CONFIRMED; /* a replay then needs no further runs */
 		x->t->known = false;
 		giving_up_apply(&x->t->res);
+		return;
+	}
+	if (triage_same_unnamed_stop(x->tr, x->t, group)) {
+		attribute(x->tr, x->t, triage_same_unnamed_stop(x->tr, x->t, group), group);
 		return;
 	}
 	x->decides = may_be_accepted(x, group);

@@ -173,7 +173,8 @@ void find_learn(struct find *find, const struct plan *applied)
 		describe_avoidance(find);
 	}
 	if (!(find->record.shrunk || find->pin) || find->avoidance.remedy || find_symptom_is_cause(find) ||
-	    !(find->ingredients & INGREDIENT_RESTART) || plan_is_chain(&find->record.plan))
+	    !(find->ingredients & INGREDIENT_RESTART) || find->ingredients & INGREDIENT_DISK_ERROR ||
+	    plan_is_chain(&find->record.plan))
 		return;
 	avoidance_learn_only_point(&find->avoidance, applied);
 	describe_avoidance(find);

@@ -99,6 +99,12 @@ static inline bool find_symptom_is_cause(const struct find *find)
 	return failure_names_its_cause(find->pinned.stored ? &find->pinned : &find->record.failure);
 }
 
+/* Returns whether the find only shows that a node exits after a disk error without naming that error. */
+static inline bool find_is_unnamed_stop(const struct find *find)
+{
+	return find->is_unclear && find->record.failure.cls == CLASS_EXIT && find->ingredients & INGREDIENT_DISK_ERROR;
+}
+
 /* Returns the find's faults. Unlike record.plan, they are also known for a find of another process or of a journal. */
 static inline const struct plan *find_plan(const struct find *find)
 {

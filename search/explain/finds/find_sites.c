@@ -216,6 +216,40 @@ bool sites_lack_action(const struct plan *needed, const struct plan *plan)
 	return false;
 }
 
+static bool is_disk_error(const struct plan_entry *entry)
+{
+	return plan_mattered(entry) && fault_kind_fails_disk(entry->spec.kind);
+}
+
+/* Returns whether the two disk errors can hit the same syscall on the same file. */
+static bool may_share_call(const struct plan_entry *a, const struct plan_entry *b)
+{
+	struct callset x, y;
+	bool shares = false;
+
+	if (a->spec.path && b->spec.path && !is_same_site(site_of(a), site_of(b)))
+		return false;
+	if (callset_parse(a->spec.calls ?: a->spec.kind->calls, &x, &(struct err){}) < 0 ||
+	    callset_parse(b->spec.calls ?: b->spec.kind->calls, &y, &(struct err){}) < 0)
+		return true;
+	for (unsigned i = 0; i < FAULT_CALL_WORDS; i++)
+		shares |= (x.bits[i] & y.bits[i]) != 0;
+	return shares;
+}
+
+bool sites_lack_disk_error(const struct plan *needed, const struct plan *plan)
+{
+	plan_each(error, needed) {
+		bool lacks = is_disk_error(error);
+
+		plan_each(entry, plan)
+			lacks = lacks && !(is_disk_error(entry) && may_share_call(error, entry));
+		if (lacks)
+			return true;
+	}
+	return false;
+}
+
 bool sites_remove_others(const struct plan *pinned, struct plan *plan)
 {
 	const size_t before = plan->n;

@@ -27,6 +27,8 @@ bool sites_is_file_of(const struct plan_entry *entry, const char *path, const ch
 bool sites_differ(const struct plan *pinned, const struct plan *plan);
 /* Returns whether `needed` has run an action that `plan` has not. */
 bool sites_lack_action(const struct plan *needed, const struct plan *plan);
+/* Returns whether `needed` has a disk error, and each one of `plan` hits another syscall or another file than that. */
+bool sites_lack_disk_error(const struct plan *needed, const struct plan *plan);
 /*
  * Removes from `plan` the faults that hit other messages or files than those of `pinned` do. Returns whether there were
  * any.

@@ -143,7 +143,9 @@ static void report_find(const struct find *find, struct reporter *r)
 		for (size_t i = 0; i < find->also.n; i++) {
 			const char *text = find->also.v[i];
 
-			if (failed_calls_of(&find->record.causes) && !find_proved_cause(find))
+			if (find_is_unnamed_stop(find))
+				find_say_as(&entry->body, ROLE_ALSO, "another disk error causes: %s", text);
+			else if (failed_calls_of(&find->record.causes) && !find_proved_cause(find))
 				find_say_as(&entry->body, ROLE_ALSO, "the same error causes: %s", text);
 			else
 				find_say_as(&entry->body, ROLE_ALSO, "the same fix removes: %s", text);

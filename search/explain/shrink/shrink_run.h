@@ -19,6 +19,7 @@ enum cause_news {
 struct shrink_guide {
 	void *ctx;
 	bool knows_syncs; /* earlier finds are missing syncs, so it pays to name a chain's sync before reducing it */
+	bool delays_search; /* the search waits for this shrink's runs, because both draw on one account */
 	bool (*is_late)(void *ctx); /* returns whether only the runs that name the cause may still be made */
 	bool (*may_polish)(void *ctx);
 	/* Is called between passes, and may make runs. It returns true as for CAUSE_HAS_FIND, and sets *signal if one

@@ -466,13 +466,17 @@ static bool judge(struct shrinker *s, const struct attempt *a)
 	return true;
 }
 
-/* Returns whether the present pass of a search has tried so many candidates in vain that it is to skip the rest. */
+/*
+ * Returns whether a pass that simplifies is to skip its further candidates, because a search cannot afford them. That
+ * is so after some misses. While the search waits, it is also so for a plan that has stayed a chain, since plainer
+ * faults would double its runs and leave it as hard to follow.
+ */
 static bool gives_up(const struct shrinker *s)
 {
 	enum { MISSES_MAX = 6 };
 
-	return s->stage == STAGE_SIMPLIFY && s->misses >= MISSES_MAX && s->guide &&
-	       !s->guide->may_polish(s->guide->ctx);
+	return s->stage == STAGE_SIMPLIFY && s->guide && !s->guide->may_polish(s->guide->ctx) &&
+	       (s->misses >= MISSES_MAX || (s->guide->delays_search && plan_is_chain(s->best.plan)));
 }
 
 int shrinker_first(struct shrinker *s, const struct candidate *c, size_t n)

@@ -5,6 +5,8 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/command.sh
 . "$here/../../lib/command.sh"
+# shellcheck source=tests/lib/ordered_hunt.bash
+. "$here/../../lib/ordered_hunt.bash"
 out_file=$work/out
 ${CC:-gcc} -g -w -o store "$here/store.c" || exit 1
 plain=disk-error:node=db,call=write,path=log,when=3
@@ -90,6 +92,42 @@ part_unnamed() {
 	answers 1 'it hides no later failure' 'lost rows' "${run[@]}" bash script.sh unnamed 'simrun quiet 1s; sleep 1; simrun fail "lost rows"'
 	answers 2 'a hunt shows it, and names the option' '^  ([a-z]+:)? +the stop does not name' \
 		simrun hunt -j 1 -runs 2 -shrink 2 -fault "$plain" sh load.sh unnamed
+}
+
+# The node hides the errno, and has other last words for each of its files.
+part_several_unnamed() {
+	local error='{kind: "disk-error", node: "db", call: "write", when: "3", then: "restart", path: '
+	have 'several stops that do not name their errors' python3 || return
+	cat >mute.py <<'END'
+import os, sys, time
+while not time.sleep(0.1):
+    for name in "index", "log":
+        try:
+            os.write(os.open(name, os.O_WRONLY | os.O_CREAT), b"x")
+        except OSError:
+            sys.exit(f"giving up on the {name}")
+END
+	echo "SIMRUN_NODE=db $python -S mute.py & sleep 1; simrun quiet 1s; sleep 1" >mute.sh
+	ordered_status=2 ordered_hunt 'a node stops at two errors without naming them' "$error \"index\"}" "$error \"log\"}" \
+		-finds finds.json sh mute.sh
+	equal 'both stops are one find' "$(jq -sc 'map(.runs)' finds.json)" '[2]'
+	says 'which lists the second' 'another disk error causes: .*giving up on the log'
+}
+
+# The node ignores the errors of two writes, and the test has one message for both.
+part_two_errors() {
+	local error='{kind: "disk-error", node: "db", call: "write", when: "1", path: ' files first second finds
+	cat >careless.sh <<'END'
+SIMRUN_NODE=db sh -c 'sleep 0.1; echo x >index; echo x >log; sleep 9' &
+sleep 1
+[ -s index ] && [ -s log ] || simrun fail 'a file is empty'
+END
+	for files in 'index log 2' 'log log 1'; do
+		read -r first second finds <<<"$files"
+		ordered_hunt "errors at $first and then $second" "$error \"$first\"}" "$error \"$second\"}" \
+			-finds finds.json sh careless.sh
+		equal 'each mishandled syscall has one find' "$(jq -s length finds.json)" "$finds"
+	done
 }
 
 # head writes the rest after a short write. Only with a second hit of the fault does it get ENOSPC.
@@ -332,7 +370,7 @@ part_hunts() {
 }
 
 case ${1:-} in
-'') set -- rule unnamed short scripts option scope defaults forms aims python go rust locks asan counts ;;
+'') set -- rule unnamed several_unnamed two_errors short scripts option scope defaults forms aims python go rust locks asan counts ;;
 soak) set -- hunts java etcd msan ;;
 esac
 for part; do "part_$part"; done
