@@ -40,10 +40,10 @@ struct round {
 	uint64_t drop_from; /* trials from this index on are of no interest any more */
 	int64_t earlier_ms; /* the time that earlier sources have taken */
 	int64_t started_ms, shown_ms;
-	struct job *ready;   /* waits for a lane; or NULL */
-	struct job *costly;  /* see source.set_aside(); or NULL */
-	int64_t costly_debt; /* syscalls that other runs must make before it is resumed */
-	struct job *slow;    /* the list of jobs that patience_postpones() has put off, the latest first */
+	struct job *ready;    /* waits for a lane; or NULL */
+	struct job *costly;   /* see source.set_aside(); or NULL */
+	int64_t costly_debt;  /* syscalls that other runs must make before it is resumed */
+	struct job *slow;     /* the list of jobs that patience_postpones() has put off, the latest first */
 	uint64_t slow_due_us; /* the cost of the search at which the next of them is repeated */
 
 	/* The command's round has the lanes and the loop. In that round, `command` points to the round itself. */
@@ -449,7 +449,8 @@ static void postpone_slow(struct round *r, struct job *job, int64_t limit_s)
 {
 	if (!r->en->o->quiet)
 		reporter_message(&r->en->reporter,
-				 "run %" PRIu64 " has not ended after %" PRId64 " s; it is repeated later with more time",
+				 "run %" PRIu64 " has not ended after %" PRId64
+				 " s; it is repeated later with more time",
 				 job->trial.run, limit_s);
 	if (!r->slow)
 		delay_slow(r, job);

@@ -32,8 +32,8 @@ struct job {
 	int64_t whole_limit_s; /* while cfg.timeout_s is the short limit; otherwise 0 */
 	bool reached_short_limit;
 	struct job *next_postponed; /* while it waits for its repetition; see patience_postpones() */
-	bool is_costly; /* it was set aside, and now runs to its end */
-	bool was_cut;   /* an earlier attempt has reached its wall-clock limit */
+	bool is_costly;             /* it was set aside, and now runs to its end */
+	bool was_cut;               /* an earlier attempt has reached its wall-clock limit */
 };
 
 /* ---- job_files.c ---- */

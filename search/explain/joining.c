@@ -142,8 +142,8 @@ static bool has_verified(const struct find *find, const struct find *named)
 
 /*
  * Compares the cause that a shrink has named with those of the earlier finds, and lets the run join the one that has
- * it. A known or tolerated find never ends a shrink, because only a whole one may accept a failure. Nor does any find of
- * `simrun flaky`, which rates each shrunk run before it compares it.
+ * it. A known or tolerated find never ends a shrink, because only a whole one may accept a failure. Nor does any find
+ * of `simrun flaky`, which rates each shrunk run before it compares it.
  */
 enum cause_news join_by_cause(void *ctx, struct find_record *named, bool is_final)
 {

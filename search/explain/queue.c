@@ -62,7 +62,8 @@ static uint64_t expected_runs(struct trial *t)
 	const struct plan *plan = trial_applied(t);
 	const uint64_t per_fault = (plan_is_chain(plan) ? 2 : 1) * RUNS_PER_FAULT;
 
-	return MIN(FIXED_RUNS + per_fault * plan_count_faults(plan, INT64_MAX) + (t->res.disks.len ? RUNS_FOR_LOSSES : 0),
+	return MIN(FIXED_RUNS + per_fault * plan_count_faults(plan, INT64_MAX) +
+			   (t->res.disks.len ? RUNS_FOR_LOSSES : 0),
 		   (uint64_t)RUNS_MAX);
 }
 

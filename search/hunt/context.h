@@ -47,7 +47,7 @@ struct hunt_context {
 	struct hunt_context *usual;
 	struct pair_list pairs_of_all; /* in *usual: like `pairs`, but for the runs with any values */
 	uint64_t disk_turns;           /* in *usual: the runs that have taken a turn among the file systems */
-	uint64_t plain_failures;       /* in *usual: the failed runs that could have avoided a known cause, and did not */
+	uint64_t plain_failures; /* in *usual: the failed runs that could have avoided a known cause, and did not */
 
 	/* What the run without faults has shown. */
 	bool has_profile;

@@ -292,8 +292,8 @@ static void result(void *ctx, struct trial *t)
 }
 
 /*
- * Lets the search learn from a run that was stopped for its cost or its time, before it is finished. Otherwise the search would
- * choose more such runs.
+ * Lets the search learn from a run that was stopped for its cost or its time, before it is finished. Otherwise the
+ * search would choose more such runs.
  */
 static void set_aside(void *ctx, struct trial *t)
 {

@@ -18,7 +18,7 @@ enum cause_news {
 /* The callbacks with which a search guides a shrink, because its account and its finds change meanwhile. */
 struct shrink_guide {
 	void *ctx;
-	bool knows_syncs; /* earlier finds are missing syncs, so it pays to name a chain's sync before reducing it */
+	bool knows_syncs;   /* earlier finds are missing syncs, so it pays to name a chain's sync before reducing it */
 	bool delays_search; /* the search waits for this shrink's runs, because both draw on one account */
 	bool (*is_late)(void *ctx); /* returns whether only the runs that name the cause may still be made */
 	bool (*may_polish)(void *ctx);
