@@ -51,7 +51,7 @@ void fail_final_write(struct workload *w, const struct client *client)
 			     w->generator.final_writes, time_text(w->spec.within_ns).text);
 	if (end_if_never_worked(w, client))
 		return;
-	w->outcome.is_hang = client->was_late;
+	w->outcome.is_hang = client->met_hang;
 	workload_end(w, WORKLOAD_NOT_LIVE, "no target accepts a write",
 		     "no target accepted a write within %s after the faults ended; for %s, %s",
 		     time_text(w->spec.within_ns).text, client->shown, client_trouble(client));
@@ -68,7 +68,7 @@ void fail_final_reads(struct workload *w)
 			silent = &w->client[i];
 	if (!w->difference.len && end_if_never_worked(w, silent))
 		return;
-	w->outcome.is_hang = silent->was_late;
+	w->outcome.is_hang = silent->met_hang;
 	if (!w->difference.len || silent->trouble.len)
 		workload_end(w, WORKLOAD_NOT_LIVE, "a target does not answer",
 			     "%s did not answer the final reads within %s after the faults ended: %s", silent->shown,
