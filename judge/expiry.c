@@ -31,10 +31,20 @@ static bool keeps_older_value(const struct history *h, const struct op *lost, co
 	return keeps;
 }
 
+/* Returns whether a dequeue has passed an element of a queue that never comes out. */
+static bool skips_element(const struct part_result *p)
+{
+	constexpr uint32_t two_enqueues_and_one_dequeue = 3;
+
+	return p->why.why == WHY_ORDER && p->why.nop == two_enqueues_and_one_dequeue;
+}
+
 bool expiry_is_ruled_out(const struct part_result *p)
 {
 	const struct op *lost = NULL, *missing = NULL;
 
+	if (skips_element(p))
+		return false;
 	for (uint32_t k = 0; k < p->ncore; k++) {
 		const struct op *o = op_of_lop(p->part, p->core[k]);
 

@@ -15,6 +15,11 @@
 enum { LEAST_SIZE = 1000 };
 static const int64_t least_idle_ns = NS_PER_S;
 
+static const char expiry_hint[] =
+	"if the store expires or evicts old data on purpose, give the workload -retention any";
+static const char eviction_hint[] =
+	"-retention any lets the store drop only its oldest data; if it evicts other data, give the workload -fill 0";
+
 /* The doses of a run. A member that is 0 is not set. */
 struct doses {
 	int64_t writes, age_ns, size, connections;
@@ -185,9 +190,8 @@ void age_describe(const struct shrinker *s, struct find_lines *out)
 			    d.connections ? "idle connections" : "large values", text);
 	else if (variables)
 		find_say_as(out, ROLE_SCOPE, "found with %s", text);
-	if (d.writes && s->workload.has_free_fill && !s->workload.may_lose_keys && failure_is_of_model(&s->failure))
-		find_say_as(out, ROLE_SCOPE,
-			    "if the store expires or evicts old data on purpose, give the workload -retention any");
+	if (d.writes && s->workload.has_free_fill && failure_is_of_model(&s->failure))
+		find_say_as(out, ROLE_SCOPE, "%s", s->workload.may_lose_keys ? eviction_hint : expiry_hint);
 	if (s->needs_age && !d.writes && (d.size || d.connections))
 		find_say_as(out, ROLE_HINT, "if the store or its client is not meant for that much, add -env %s=0",
 			    d.connections ? CONNECTIONS_VARIABLE : SIZE_VARIABLE);

@@ -170,11 +170,26 @@ part_hangs() {
 	fails_with 'and a loss of all keys' linearizability "${failing[@]}" -env BUG=expires ./test.sh kv
 }
 
+part_own_timeout() {
+	fails_with "a hang is a find although the client's own timeout ends each request" liveness "${probe[@]}" -until-fail -shrink 0 \
+		-env BUG=hangs ./test.sh kv -clients 1 -within 10s -- "$python" -S -B store.py relay
+}
+
+part_queue_expiry() {
+	succeeds 'the test can declare that elements expire' "${probe[@]}" -env BUG=trims ./test.sh queue -retention any
+	says 'the hunt then leaves out the idle time' '^note: not tested: idle time, after which the test fails'
+	fails_with 'a wrong order is no expiry' linearizability "${probe[@]}" -until-fail -shrink 0 -env BUG=reverses \
+		./test.sh queue -retention any
+}
+
 part_expiry() {
 	rm -rf .simrun
 	exits 1 'a run whose keys expire' "${calm[@]}" -env BUG=expires -env SIMRUN_FILL=20 -env SIMRUN_AGE=2h ./test.sh kv -rate 5 -min-ops 2
 	answers 1 'its find names the option' '-retention any' simrun shrink .simrun/seed-1
 	equal 'and keeps the idle time that it needs' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_AGE=60m)" 1
+	exits 1 'a run with that option' "${calm[@]}" -env BUG=drops -env SIMRUN_FILL=20 -env SIMRUN_AGE=2h ./test.sh kv -rate 5 -min-ops 2 \
+		-retention any
+	answers 1 'its find names the one for an eviction in any order' 'give the workload -fill 0' simrun shrink .simrun/seed-1
 }
 
 part_own_client() {
@@ -185,7 +200,7 @@ part_own_client() {
 
 case ${1:-} in
 '') set -- fill size payloads ;;
-long) set -- sizes early_fill correct limits hangs shrink expiry ;;
+long) set -- sizes early_fill correct limits hangs own_timeout shrink expiry queue_expiry ;;
 soak) set -- connections time own_client ;;
 esac
 for part; do "part_$part"; done

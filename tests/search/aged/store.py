@@ -10,6 +10,8 @@ SEGMENT is the size of a segment, and BUG one of these:
   expires   it forgets all keys after an hour
   reverts   after an hour, each key has its first value again
   drops     after an hour, it forgets the keys with even numbers
+  trims     after an hour, it forgets the older half of each list
+  reverses  after an hour, it reverses each list
   merges    after an hour, it moves its full segments away, and a restart then misses them
   tidies    after an hour, it renames its segment, and a restart then misses that
   unsynced  it writes no change to its segment
@@ -128,6 +130,10 @@ class Store:
             self.values.update(self.first_values)
         elif BUG == "drops":
             self.values = {key: value for key, value in self.values.items() if int(key) % 2}
+        elif BUG == "trims":
+            self.lists = {key: items[len(items) // 2 :] for key, items in self.lists.items()}
+        elif BUG == "reverses":
+            self.lists = {key: items[::-1] for key, items in self.lists.items()}
         elif BUG == "merges":
             for number in range(self.number):
                 os.rename(f"data/{number}", f"data/merged-{number}")
@@ -176,6 +182,15 @@ def ask(request: dict) -> dict:
             time.sleep(0.05)
 
 
+def relay() -> None:
+    """A client program that exits at a timeout of its own, which is shorter than the workload's."""
+    server = socket.create_connection(("127.0.0.1", 7001), 1.5).makefile("rwb")
+    for line in sys.stdin.buffer:
+        server.write(line)
+        server.flush()
+        os.write(1, server.readline())
+
+
 def fill() -> None:
     """The set-up of a test with its own client."""
     ask({"type": "write", "key": "first", "value": "kept"})
@@ -191,4 +206,4 @@ def check() -> None:
             sys.exit("the first key is lost")
 
 
-{"serve": serve, "fill": fill, "check": check}[sys.argv[1]]()
+{"serve": serve, "relay": relay, "fill": fill, "check": check}[sys.argv[1]]()
