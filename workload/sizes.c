@@ -36,17 +36,17 @@ static const char *member_of(const struct workload *w)
 
 static bool awaits_full_size(const struct workload *w)
 {
-	return !w->large.has_accepted && w->large.sent < FULL_SIZE_TRIES;
+	return !w->large.has_accepted && w->large.sent - w->large.misdirected < FULL_SIZE_TRIES;
 }
 
 static bool is_due(const struct workload *w, int64_t write)
 {
-	if (!w->spec.size || w->outcome.sizes.refuses_size)
+	if (!w->spec.size || w->outcome.sizes.refuses_size || w->large.in_load >= LOAD_LARGE_MAX)
 		return false;
 	if (w->phase == PHASE_FILL)
 		return w->fill.accepted_bytes < LARGE_FILL_BYTES;
 	return awaits_full_size(w) ||
-	       (w->large.in_load < LOAD_LARGE_MAX && mix_word(CHOICE_STREAM, (uint64_t)write) % LARGE_ONE_IN == 0);
+	       mix_word(CHOICE_STREAM, (uint64_t)write) % LARGE_ONE_IN == 0;
 }
 
 static int64_t size_of_write(const struct workload *w, int64_t write)
@@ -123,6 +123,8 @@ void sizes_note_answer(struct workload *w, const struct client *client, const js
 			w->spec.size && kv_value_label(json_object_get(request, member_of(w))).filler == w->spec.size;
 		return;
 	}
+	w->large.misdirected += answer->is_not_leader && sizes_is_large(w, request);
+	w->large.has_timed_out |= client->was_late && sizes_is_large(w, request);
 	if (answer->is_not_leader || answer->unsupported || answer->damage.heading)
 		return;
 	if (w->idle.opened && w->phase == PHASE_LOAD && answer->outcome == OUTCOME_UNKNOWN)
@@ -135,6 +137,13 @@ void sizes_note_bad_client(struct workload *w, const char *what)
 {
 	if (w->large.sent)
 		refuse(w, &w->outcome.sizes.refuses_size, what);
+}
+
+void sizes_end_load(struct workload *w)
+{
+	idle_close(&w->idle);
+	if (w->large.has_timed_out && !w->large.has_accepted)
+		refuse(w, &w->outcome.sizes.refuses_size, "no write of the full size was answered in time");
 }
 
 void begin_idle_connections(struct workload *w)

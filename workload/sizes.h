@@ -6,7 +6,7 @@
  *
  * A store or a client may have a limit. If the first large value meets an error, or a later read does, the workload
  * records a *refusal* and makes no further large values. A hunt then tries half the size (search/hunt/values/aged.h).
- * A timeout is no refusal, because a store that hangs has a bug.
+ * Timeouts are a refusal only if no value of the full size has been accepted by the end of the load.
  */
 #ifndef WORKLOAD_SIZES_H
 #define WORKLOAD_SIZES_H
@@ -27,6 +27,9 @@ void sizes_note_answer(struct workload *w, const struct client *client, const js
 		       const struct answer *answer);
 /* Records a refusal if the client's malformed output, which `what` describes, may be due to a large value. */
 void sizes_note_bad_client(struct workload *w, const char *what);
+
+/* Closes the idle connections, and records a refusal if the values of the full size have only timed out. */
+void sizes_end_load(struct workload *w);
 
 /* Begins to open the idle connections, or begins the load if the run has none. */
 void begin_idle_connections(struct workload *w);

@@ -451,7 +451,7 @@ static bool halve_refused_probe(struct aged *a, const struct aged_step *step, co
 		    fill->writes, fill->accepted_bytes / 1000);
 	note_last_untested(a);
 	half.age.writes = fill->writes / 2;
-	if (!a->is_fill_halved && half.age.writes)
+	if (!a->is_fill_halved && half.age.writes && !*res->stayed_down) /* a node's deadline is no refusal */
 		open_step(a, &half);
 	a->is_fill_halved = true;
 	return true;
@@ -511,7 +511,7 @@ static void learn_probe(struct aged *a, struct aged_step *step, const struct run
 		return;
 	}
 	if (res->cls == CLASS_PASS && !has_own_client(a))
-		strvec_addf(&a->tested, "a fill of %" PRId64 " writes with %" PRId64 " MB", fill->writes,
+		strvec_addf(&a->tested, "a fill of %" PRId64 " writes, whose requests had %" PRId64 " MB", fill->writes,
 			    fill->accepted_bytes / 1000000);
 	if (res->cls == CLASS_PASS && step->kind == STEP_PLAIN_PROBE && !has_own_client(a)) {
 		strvec_addf(&a->untested,
@@ -569,13 +569,14 @@ void aged_count_other(struct aged *a, const struct trial *t)
 
 /* ---- the end ---- */
 
-static void describe_search(const struct aged_step *step, struct hunt_scope *scope)
+static void describe_search(const struct aged *a, const struct aged_step *step, struct hunt_scope *scope)
 {
 	const char *plural = step->runs == 1 ? "" : "s";
 	char *text = doses_text(step);
 
 	if (step->kind == STEP_LARGE_VALUES)
-		strvec_addf(&scope->tested, "values of up to %" PRId64 " kB in %" PRIu64 " run%s", step->size / 1000,
+		strvec_addf(&scope->tested, "%s of up to %" PRId64 " kB in %" PRIu64 " run%s",
+a->load.has_large_fill ? "values" : "requests with payloads, which a client may ignore,", step->size / 1000,
 			    step->runs, plural);
 	else if (step->kind == STEP_CONNECTIONS)
 		strvec_addf(&scope->tested, "%" PRId64 " idle connections in %" PRIu64 " run%s", step->connections,
@@ -614,7 +615,7 @@ static void describe_postponed(struct aged *a, const struct aged_step *step)
 	} else {
 		strvec_addf(&a->untested, "%s (it would take over a fifth of this hunt; -for %s%s has room)", text.data,
 			    needed, a->o->run.max_runs ? " without -runs" : "");
-		if (is_probe(step))
+		if (is_probe(step) && !a->is_fill_halved) /* that refusal has its own note */
 			note_last_untested(a);
 	}
 	buf_clear(&text);
@@ -626,7 +627,7 @@ void aged_conclude(struct aged *a, struct hunt_scope *scope)
 		if (step->is_open && !step->runs && !has_own_client(a))
 			describe_postponed(a, step);
 		if (step->is_open && !is_probe(step) && step->runs && search_profile(step->search))
-			describe_search(step, scope);
+			describe_search(a, step, scope);
 		if (step->runs && !is_probe(step) && a->usual_corpus)
 			corpus_add_counts(a->usual_corpus, &step->corpus);
 	}

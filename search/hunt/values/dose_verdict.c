@@ -45,11 +45,12 @@ bool dose_shows_bug(const struct profile *usual, const struct run_result *res)
 
 	if (res->cls == CLASS_LIMIT || res->cls == CLASS_TIMEOUT)
 		return false;
-	if (load->sizes.refuses_size || load->sizes.refuses_connections)
-		return has_node_exited(res) || (has_defect(res) && blames_server(usual, res));
-	if (has_defect(res) || has_node_exited(res))
+	if (has_node_exited(res) || res->violation.is_no_expiry || (res->cls == CLASS_LIVENESS && load->has_hung))
 		return true;
-	if (res->violation.is_no_expiry || (res->cls == CLASS_LIVENESS && load->has_hung))
+	/* A limit explains a malformed answer, a value that a client has cut, and reads that keep failing. */
+	if (load->sizes.refuses_size || load->sizes.refuses_connections)
+		return (has_defect(res) && blames_server(usual, res)) || (*res->violation.summary && !load->may_lose_keys);
+	if (has_defect(res))
 		return true;
 	if (!load->clients)
 		return *res->violation.summary || has_test_failed;

@@ -10,7 +10,8 @@
 
 /*
  * Returns whether the failed run shows a bug of the system. It does not if the run has met a limit or a deadline, or
- * if the test declares that the store may lose keys. After a refusal, only the end of a server is a bug.
+ * if the test declares that the store may lose keys. After a refusal, a bug is only the end of a server, a hang
+ * or a violation of the history.
  * `usual` is the profile of the hunt's first run.
  */
 bool dose_shows_bug(const struct profile *usual, const struct run_result *res);

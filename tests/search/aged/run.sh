@@ -75,6 +75,8 @@ part_sizes() {
 	rm -rf .simrun
 	exits 1 'a short hunt finds a bug of large values' "${pauses[@]}" -runs 20 -until-fail -env BUG=overflows ./test.sh kv
 	equal 'and shrinking halves them' "$(age_of "$(failed_run)")" SIMRUN_VALUE_SIZE=250000
+	fails_with 'a hang after a refusal is a find' liveness "${pauses[@]}" -runs 14 -until-fail -shrink 0 -env BUG=chokes \
+		-env LIMIT=600000 ./test.sh kv
 	succeeds 'a store may refuse them' "${pauses[@]}" -runs 20 -for 20s -env LIMIT=300000 ./test.sh kv
 	equal 'the hunt then halves them' "$(doses SIMRUN_VALUE_SIZE)" '1000000 500000 250000'
 	says 'and says what the store has accepted' '^note: not tested: larger values \(the store accepted 250 kB'

@@ -17,6 +17,7 @@ SEGMENT is the size of a segment, and BUG one of these:
   unsynced  it writes no change to its segment
   cuts      it keeps only the first 30 kB of a value or a payload
   overflows it ends with an exception at a value of more than 200 kB
+  chokes    it answers nothing once it has rejected a request
   selects   it uses select(), which cannot take a descriptor above 1023
 
 It rejects a request of more than LIMIT bytes, and closes each connection beyond CLIENTS. With IGNORE set, it ignores
@@ -41,7 +42,7 @@ class Store:
     def __init__(self) -> None:
         os.makedirs("data", exist_ok=True)
         numbers = sorted(int(name) for name in os.listdir("data") if name.isdigit()) or [0]
-        self.number, self.size = numbers[-1], 0
+        self.number, self.size, self.is_stuck = numbers[-1], 0, False
         self.values: dict[str, str | None] = {}
         self.first_values: dict[str, str | None] = {}
         self.lists: dict[str, list[int | str]] = {}
@@ -90,8 +91,11 @@ class Store:
 
     def perform(self, request: dict) -> dict:
         kind, key = request["type"], str(request.get("key"))
+        if self.is_stuck:
+            time.sleep(1000 * HOUR)
         text = request.get("value") if "IGNORE" in os.environ else request.get("payload", request.get("value"))
         if isinstance(text, str) and len(text) > LIMIT:
+            self.is_stuck = BUG == "chokes"
             return {"type": "error", "code": 14, "text": "too large"}
         if isinstance(text, str) and BUG == "cuts":
             text = text[:30000]
