@@ -1,4 +1,5 @@
-#include "workload/difference.h"
+/* Compares what the targets of a workload have returned to its final reads. */
+#include "workload/state.h"
 
 #include <inttypes.h>
 

@@ -1,8 +1,7 @@
-#include "workload/fill.h"
+#include "workload/sizes.h"
 
 #include "base/mem.h"
 #include "vclock/clock.h"
-#include "workload/sizes.h"
 
 #include <inttypes.h>
 #include <stdio.h>

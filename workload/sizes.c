@@ -45,8 +45,7 @@ static bool is_due(const struct workload *w, int64_t write)
 		return false;
 	if (w->phase == PHASE_FILL)
 		return w->fill.accepted_bytes < LARGE_FILL_BYTES;
-	return awaits_full_size(w) ||
-	       mix_word(CHOICE_STREAM, (uint64_t)write) % LARGE_ONE_IN == 0;
+	return awaits_full_size(w) || mix_word(CHOICE_STREAM, (uint64_t)write) % LARGE_ONE_IN == 0;
 }
 
 static int64_t size_of_write(const struct workload *w, int64_t write)

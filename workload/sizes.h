@@ -1,5 +1,8 @@
 /*
- * The large values of a workload, and its idle connections. Private to workload.c and its neighbours.
+ * What gives a store real sizes: the fill, large values and idle connections. Private to workload.c and its neighbours.
+ *
+ * The fill ends a workload's set-up, and ages the store. It makes many writes, and the store may then idle. The
+ * snapshot at the end of set-up has the aged state, so a hunt's runs do not repeat that work.
  *
  * With spec.size, some writes of kv get a value of up to that size, and some of log and queue get a payload. Which ones
  * follows from the write's number, so the run has the same operations as one without large values.
@@ -16,6 +19,16 @@
 /* An answer has room for so many values of the full size, as a poll may need. */
 enum { LARGE_VALUES_PER_ANSWER = 64 };
 
+/* fill.c */
+/* Begins the fill, or goes on towards the load if there is no fill. */
+void begin_fill(struct workload *w);
+json_t *next_fill_request(struct workload *w);
+void after_fill_request(struct workload *w, const struct client *client, const json_t *request,
+			const struct answer *answer);
+/* Goes on towards the load if the store has idled for long enough, and otherwise sets the time of the next call. */
+void continue_idling(struct workload *w);
+
+/* sizes.c */
 /* Gives a request of the fill or the load its large value or payload, if one is due. Returns the request. */
 json_t *sizes_enlarge(struct workload *w, json_t *request);
 /* Returns the length of the request's value or payload; 0 if it has only numbers. */

@@ -576,8 +576,8 @@ static void describe_search(const struct aged *a, const struct aged_step *step, 
 
 	if (step->kind == STEP_LARGE_VALUES)
 		strvec_addf(&scope->tested, "%s of up to %" PRId64 " kB in %" PRIu64 " run%s",
-a->load.has_large_fill ? "values" : "requests with payloads, which a client may ignore,", step->size / 1000,
-			    step->runs, plural);
+			    a->load.has_large_fill ? "values" : "requests with payloads, which a client may ignore,",
+			    step->size / 1000, step->runs, plural);
 	else if (step->kind == STEP_CONNECTIONS)
 		strvec_addf(&scope->tested, "%" PRId64 " idle connections in %" PRIu64 " run%s", step->connections,
 			    step->runs, plural);

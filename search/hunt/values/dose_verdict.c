@@ -49,7 +49,8 @@ bool dose_shows_bug(const struct profile *usual, const struct run_result *res)
 		return true;
 	/* A limit explains a malformed answer, a value that a client has cut, and reads that keep failing. */
 	if (load->sizes.refuses_size || load->sizes.refuses_connections)
-		return (has_defect(res) && blames_server(usual, res)) || (*res->violation.summary && !load->may_lose_keys);
+		return (has_defect(res) && blames_server(usual, res)) ||
+		       (*res->violation.summary && !load->may_lose_keys);
 	if (has_defect(res))
 		return true;
 	if (!load->clients)
