@@ -22,7 +22,8 @@ STORAGE_ERRORS = ("SQLITE_IOERR", "SQLITE_FULL", "SQLITE_CANTOPEN", "SQLITE_READ
 
 
 # After a disk error, simrun lets a server exit, restarts it and checks its data. An uncaught exception would be
-# reported as a bug unless it names the injected error, and SQLite's "unable to open database file" does not.
+# reported as a bug unless it names the injected error, and SQLite's "attempt to write a readonly database" does not.
+# SQLite says that after it has failed to open the file for writing.
 @contextmanager
 def stop_on_storage_error() -> Iterator[None]:
     try:
@@ -30,7 +31,7 @@ def stop_on_storage_error() -> Iterator[None]:
     except sqlite3.OperationalError as error:
         if not error.sqlite_errorname.startswith(STORAGE_ERRORS):
             raise
-        print(f"stopping after a storage error: {error}", file=sys.stderr, flush=True)
+        print(f"stopping after a disk I/O error: {error}", file=sys.stderr, flush=True)
         os._exit(1)  # sys.exit() would end only the calling thread
 
 
