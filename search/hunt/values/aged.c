@@ -451,7 +451,7 @@ static bool halve_refused_probe(struct aged *a, const struct aged_step *step, co
 		    fill->writes, fill->accepted_bytes / 1000);
 	note_last_untested(a);
 	half.age.writes = fill->writes / 2;
-	if (!a->is_fill_halved && half.age.writes && !*res->stayed_down) /* a node's deadline is no refusal */
+	if (!a->is_fill_halved && half.age.writes)
 		open_step(a, &half);
 	a->is_fill_halved = true;
 	return true;

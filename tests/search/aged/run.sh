@@ -137,7 +137,7 @@ part_limits() {
 	succeeds 'a limit of files that an aged load can exceed' "${probe[@]}" -max-files 5M ./test.sh kv
 	equal 'ends the probe too' "$(aged_runs)" 1
 	succeeds "a node's deadline is no find" "${probe[@]}" -env 'UNDER=timeout 20' ./test.sh kv
-	equal 'and ends the probe as well' "$(aged_runs)" 1
+	equal 'and ends the probe after one halving' "$(aged_runs)" 2
 	succeeds 'the test can declare that keys expire' "${probe[@]}" -env BUG=expires ./test.sh kv -retention any
 	says 'the hunt then leaves out the idle time' '^note: not tested: idle time, after which the test fails'
 	holds 'but not the fill' "$(aged_runs) > 3"
