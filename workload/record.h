@@ -66,8 +66,8 @@ struct workload_record {
 	bool has_own_sockets;             /* its clients are built in, so it can open idle connections */
 	int64_t largest_size;             /* the most bytes that it can put into one write; 0: it writes only numbers */
 	struct size_record sizes;
-	bool may_lose_keys;               /* -retention any declares that keys expire or are evicted */
-	bool has_hung;                    /* the final phase has failed, because requests got no answer */
+	bool may_lose_keys; /* -retention any declares that keys expire or are evicted */
+	bool has_hung;      /* the final phase has failed, because requests got no answer */
 	struct fill_progress fill;
 	int64_t fill_start_ns; /* since the start of the run */
 };
