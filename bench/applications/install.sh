@@ -48,10 +48,10 @@ go)
 	go vet .
 	;;
 java)
-	need mvn javac
+	need mvn /usr/bin/javac # the JDK on the guests' PATH, which cannot load the classes of a newer one
 	print_pom "$@" >pom.xml
 	MAVEN_OPTS=-XX:TieredStopAtLevel=1 mvn -B -q dependency:copy-dependencies -DoutputDirectory=lib
-	javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-path -Werror -cp 'lib/*' ./*.java
+	/usr/bin/javac -J-XX:TieredStopAtLevel=1 -Xlint:all,-path -Werror -cp 'lib/*' ./*.java
 	;;
 postgres)
 	versions=(/usr/lib/postgresql/*)
