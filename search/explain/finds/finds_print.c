@@ -176,7 +176,7 @@ static unsigned unexplained_rank(const struct find *find)
 /*
  * Returns whether the report lists `a` before `b`. Well-explained finds come first, and among them the mildest. Then
  * come the finds that need -disk posix, which common file systems do not show; those that need a stall, the shortest
- * first; those with lasts=beyond-quiet; those that are only a missing retry; and last an undone read.
+ * first; those with lasts=beyond-quiet; the unclear ones; those that are only a missing retry; and last an undone read.
  */
 static bool goes_before(const struct find *a, const struct find *b)
 {
@@ -184,6 +184,8 @@ static bool goes_before(const struct find *a, const struct find *b)
 		return find_symptom_is_cause(b);
 	if (lacks_retry(a) != lacks_retry(b))
 		return lacks_retry(b);
+	if (a->is_unclear != b->is_unclear)
+		return b->is_unclear;
 	if (find_is_beyond_quiet(a) != find_is_beyond_quiet(b))
 		return find_is_beyond_quiet(b);
 	if (a->stall_ns != b->stall_ns)

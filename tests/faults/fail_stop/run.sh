@@ -107,11 +107,14 @@ while not time.sleep(0.1):
         except OSError:
             sys.exit(f"giving up on the {name}")
 END
-	echo "SIMRUN_NODE=db $python -S mute.py & sleep 1; simrun quiet 1s; sleep 1" >mute.sh
+	echo "SIMRUN_NODE=db $python -S mute.py & sleep 1; test -s log || simrun fail empty; simrun quiet 1s; sleep 1" >mute.sh
 	ordered_status=2 ordered_hunt 'a node stops at two errors without naming them' "$error \"index\"}" "$error \"log\"}" \
 		-finds finds.json sh mute.sh
 	equal 'both stops are one find' "$(jq -sc 'map(.runs)' finds.json)" '[2]'
 	says 'which lists the second' 'another disk error causes: .*giving up on the log'
+	ordered_hunt 'a stop, and then a failed check' "$error \"index\"}" '{kind: "pause", node: "db", at: "50ms", for: "9s"}' \
+		-finds finds.json sh mute.sh
+	equal 'the unclear find is listed last' "$(jq -sc 'map(.unclear == true)' finds.json)" '[false,true]'
 }
 
 # The node ignores the errors of two writes, and the test has one message for both.
