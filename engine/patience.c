@@ -71,7 +71,9 @@ bool patience_postpones(const struct source *source, const struct job *job, int6
 	/* If more runs reach the limit, they may all be merely slow, which only a repetition shows. */
 	constexpr unsigned POSTPONED_MAX = 3;
 	const struct run_result *res = &job->trial.res;
-	const bool has_computed = 2 * (res->supervisor_us + res->guests_us) >= limit_s * 1000000;
+	/* A usual run that a busy host has starved has had less CPU time than this, and will end when it is repeated.
+	 */
+	const bool has_computed = SHORT_FACTOR / 2 * (res->supervisor_us + res->guests_us) >= limit_s * 1000000;
 
 	return source->set_aside && source->for_ms && !job->trial.control && !job->is_costly && has_computed &&
 	       needs_repetition(job) && !run_wants_restart(res) && job->patience->postponed < POSTPONED_MAX;
