@@ -35,6 +35,7 @@
 #include "tracer/sys/table.h"
 #include "tracer/guest/vdso.h"
 #include "tracer/core/waiting.h"
+#include "tracer/tool/tool_workload.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -94,6 +95,7 @@ static void complete(struct sim *s, struct task *t, struct verdict v)
 	compilers_call_done(t);
 	double_close_after_call(&t->call, v.value);
 	postmortem_call_done(s, t, v.value);
+	tool_workload_after_call(&t->call, v.value);
 	record_result(s, &t->call, v.value);
 	t->thread->wait_what = NULL;
 	t->thread->timed_out = false;

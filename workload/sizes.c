@@ -87,12 +87,13 @@ bool sizes_is_large(const struct workload *w, const json_t *request)
 	return w->spec.size && filler > (w->kind->has_texts ? KV_FILLER_USUAL : 0);
 }
 
-/* Sets *flag, which is one of the two kinds of refusal, unless the run has had a fault or a refusal. */
+/* Sets *flag, which is one of the two kinds of refusal, unless the run has had a fault. A refused size stays the
+ * reason. */
 static void refuse(struct workload *w, bool *flag, const char *what)
 {
 	struct size_record *record = &w->outcome.sizes;
 
-	if (record->refuses_size || record->refuses_connections || w->host->had_faults(w->host))
+	if (*flag || record->refuses_size || w->host->had_faults(w->host))
 		return;
 	*flag = true;
 	snprintf(record->refusal, sizeof record->refusal, "%s", what);
@@ -160,14 +161,11 @@ void begin_idle_connections(struct workload *w)
 
 void continue_connecting(struct workload *w)
 {
-	char what[sizeof w->outcome.sizes.refusal];
-
 	if (w->idle.step != IDLE_RESTS)
 		return;
 	w->outcome.sizes.connections = w->spec.connections;
-	if (w->idle.refusal) {
-		snprintf(what, sizeof what, "%s after %zu connections", w->idle.refusal, w->idle.opened);
-		refuse(w, &w->outcome.sizes.refuses_connections, what);
+	if (*w->idle.refusal) {
+		refuse(w, &w->outcome.sizes.refuses_connections, w->idle.refusal);
 		idle_close(&w->idle);
 	}
 	begin_load(w);

@@ -95,7 +95,7 @@ static const struct row {
 	{&named_generator, FAMILY_OTHER_FAULTS, SOMETIMES, NULL},
 	{&message_generator, FAMILY_CONNECTIONS, RARELY, NULL},
 	{&timer_generator, FAMILY_BACKGROUND, RARELY, NULL},
-	{&ending_generator, FAMILY_BACKGROUND, MOSTLY, "a restart before the final reads"},
+	{&ending_generator, FAMILY_BACKGROUND, MOSTLY, NULL},
 	{&load_generator, FAMILY_OTHER_FAULTS, SOMETIMES, "other loads"},
 	{&jit_generator, FAMILY_DELAYS, NEVER, "watchpoints"},
 	{&thread_generator, FAMILY_THREADS, SOMETIMES, "thread switches"},

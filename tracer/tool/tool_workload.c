@@ -43,6 +43,8 @@ struct guest_workload {
 	struct workload *workload;
 	struct availability *availability;
 	int pid;
+	bool counts_output;   /* its clients get payloads, and may ignore them */
+	int64_t client_bytes; /* that they have written or sent, if so */
 	struct sim *sim;
 	struct call *call; /* the syscall that is being handled */
 };
@@ -322,6 +324,7 @@ bool tool_workload_begin(struct call *c, const struct tool *t)
 					 .least_final_ns = has_deadline ? NULL : least_final_ns,
 					 .had_faults = had_faults};
 	g->sim = s;
+	g->counts_output = spec.size && workload_kind_find(spec.name)->has_payloads && !wire_is_wanted(&spec);
 	g->availability = availability_new(s, &spec);
 	g->workload = workload_new(&spec, &g->host);
 	s->res->workload.checker = workload_checker(g->workload);
@@ -343,6 +346,19 @@ void tool_workload_reseed(struct sim *s)
 {
 	if (s->sdk->workload && run_has(s->cfg, BEHAVIOUR_RESEEDS_WORKLOAD))
 		workload_reseed(s->sdk->workload->workload, guest_seed(s->cfg, s->seed));
+}
+
+void tool_workload_after_call(const struct call *c, int64_t result)
+{
+	struct guest_workload *g = c->sim->sdk ? c->sim->sdk->workload : nullptr;
+
+	if (!g || !g->counts_output || result <= 0 ||
+	    (c->nr != SYS_write && c->nr != SYS_writev && c->nr != SYS_pwrite64 && c->nr != SYS_sendto &&
+	     c->nr != SYS_sendmsg))
+		return;
+	for (const struct proc *p = c->proc; p->parent; p = p->parent)
+		if (p->parent->pid == g->pid)
+			g->client_bytes += result;
 }
 
 /* ---- targets ---- */
@@ -395,13 +411,20 @@ static void warn_of_failed_writes(struct sim *s, const char *warning)
 	buf_clear(&text);
 }
 
-/* Copies the record of the large values to the result, and warns of a refusal. */
+/*
+ * Copies the record of the large values to the result, and warns of a refusal. If the clients have not passed their
+ * payloads on, the store has had no large values, so the recorded size is 0.
+ */
 static void take_sizes(struct sim *s, const struct size_record *sizes)
 {
+	constexpr int64_t best_compression = 4; /* a client may compress a payload */
+	const struct guest_workload *g = s->sdk->workload;
 	struct size_record *record = &s->res->workload.sizes;
 	struct buf text = {};
 
 	*record = *sizes;
+	if (g->counts_output && !sizes->refuses_size && g->client_bytes < sizes->size / best_compression)
+		record->size = 0;
 	if (!sizes->refuses_size && !sizes->refuses_connections)
 		return;
 	buf_adds(&text, sizes->refusal);

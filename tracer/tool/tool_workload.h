@@ -18,6 +18,8 @@ void tool_workload_next(struct call *c, struct tool_syscall *last);
  * that is meant for so many connections has such a limit in production too.
  */
 unsigned tool_workload_open_files(const struct run_config *cfg);
+/* Sees the result of every syscall, and counts the bytes that the client programs of log and queue write or send. */
+void tool_workload_after_call(const struct call *c, int64_t result);
 /* After a reseed of the run. */
 void tool_workload_reseed(struct sim *s);
 /* The client's end of any TCP connection is established. */

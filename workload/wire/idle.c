@@ -5,6 +5,7 @@
 #include "vclock/clock.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -81,7 +82,8 @@ bool idle_work(struct idle_connections *all, struct workload_syscall *next)
 static void go_on(struct idle_connections *all, enum idle_step next, const char *refusal)
 {
 	all->step = refusal ? IDLE_RESTS : next;
-	all->refusal = refusal;
+	if (refusal)
+		snprintf(all->refusal, sizeof all->refusal, "%s at connection %zu", refusal, all->opened);
 }
 
 void idle_result(struct idle_connections *all, int64_t result)
@@ -105,7 +107,10 @@ void idle_result(struct idle_connections *all, int64_t result)
 		      result <= 0 ? "the server accepted no more" : nullptr);
 		break;
 	case IDLE_CHECK:
-		go_on(all, IDLE_RESTS, result ? "the server closed some" : nullptr);
+		all->step = IDLE_RESTS;
+		if (result > 0)
+			snprintf(all->refusal, sizeof all->refusal, "the server closed %zu of %zu connections",
+				 (size_t)result, all->opened);
 		break;
 	case IDLE_CLOSE:
 		all->opened--;

@@ -11,9 +11,9 @@
 
 /* All zero is a set without connections. */
 struct idle_connections {
-	size_t opened;       /* the number of descriptors that are open */
-	const char *refusal; /* a constant that says why the server does not have all connections; or NULL */
-	bool awaits_result;  /* of the syscall that idle_work() has chosen */
+	size_t opened;      /* the number of descriptors that are open */
+	char refusal[80];   /* why the server does not have all connections; empty if it has */
+	bool awaits_result; /* of the syscall that idle_work() has chosen */
 
 	enum idle_step { IDLE_RESTS, IDLE_CREATE, IDLE_CONNECT, IDLE_AWAIT, IDLE_CHECK, IDLE_CLOSE } step;
 	struct workload_host *host;

@@ -87,12 +87,32 @@ bool draft_grow_load(struct draft *d)
 	       draft_lengthen_load(d, 0, 0);
 }
 
+/*
+ * Returns the nodes under test that exchange packets with another node that runs their program. Unlike p->replicas, it
+ * includes a primary and its one replica, whose commands differ.
+ */
+static uint64_t linked_servers(const struct profile *p)
+{
+	const unsigned kind = kind_named("slow-link");
+	const uint64_t tested = p->targets[kind] & ~p->dependencies;
+	uint64_t servers = 0;
+
+	for (uint64_t left = tested; left; left &= left - 1) {
+		const unsigned node = (unsigned)__builtin_ctzll(left);
+
+		for (uint64_t peers = profile_peers(p, kind, node) & tested; peers; peers &= peers - 1)
+			if (p->seen.node[__builtin_ctzll(peers)].program == p->seen.node[node].program)
+				servers |= 1ULL << node;
+	}
+	return servers;
+}
+
 bool may_keep_link_narrow(const struct profile *p, const struct workload_record *load, const struct run_options *o)
 {
 	/* This is no default, because a member of stock etcd never catches up over such a link. */
 	const bool is_asked_for = o->faults.has_lasts && o->faults.lasts == LASTS_BEYOND_QUIET;
 
-	return is_asked_for && p->replicas && !load->available_ns && o->faults.preset != LEVEL_MILD &&
+	return is_asked_for && linked_servers(p) && !load->available_ns && o->faults.preset != LEVEL_MILD &&
 	       profile_takes_any_setting(p, &o->faults, kind_named("slow-link"));
 }
 
@@ -167,14 +187,19 @@ static void draft_narrow_link(struct draft *d)
 /* Narrows the links to a follower through the final phase, which shows whether it can ever fetch a large value. */
 static void draft_lasting_link(struct draft *d)
 {
-	const uint64_t replicas = d->profile->replicas & d->profile->targets[kind_named("slow-link")];
-	uint64_t followers = 0, node;
+	const struct observed_node *seen = d->profile->seen.node;
+	const uint64_t replicas = linked_servers(d->profile);
+	unsigned leader;
+	uint64_t node;
 
-	for (uint64_t left = replicas; left; left &= left - 1)
-		followers |= profile_leads(d->profile, (unsigned)__builtin_ctzll(left)) ? 0 : left & -left;
 	if (__builtin_popcountll(replicas) < 2 || !limit_bandwidth(d, LASTING_LINK))
 		return;
-	node = 1ULL << random_member(d->rng, followers ?: replicas);
+	/* The node that sends the most is taken for the leader. */
+	leader = (unsigned)__builtin_ctzll(replicas);
+	for (uint64_t left = replicas; left; left &= left - 1)
+		if (seen[__builtin_ctzll(left)].sends > seen[leader].sends)
+			leader = (unsigned)__builtin_ctzll(left);
+	node = 1ULL << random_member(d->rng, replicas & ~(1ULL << leader));
 	fault_spec_drop(draft_last_entry(d), "nodes|from|to");
 	fault_entry_nodes(draft_last_entry(d), "from", d->profile, replicas & ~node, 0);
 	fault_entry_nodes(draft_last_entry(d), "to", d->profile, node, 0);

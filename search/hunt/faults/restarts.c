@@ -455,7 +455,8 @@ static uint64_t count_endings(const struct hunt_context *h, bool failed)
 
 /*
  * Returns WORK_NEW if the test has final reads and a node to restart before them, and otherwise WORK_NONE. Once most
- * such runs fail it returns WORK_STALE, which makes them rarer, because that failure would hide all others.
+ * such runs fail it returns WORK_STALE, which makes them rarer, because that failure would hide all others. A search
+ * with large values may get only one run with faults, so it schedules this restart for that run.
  */
 static unsigned ending_work(void *self, const struct recipe *t)
 {
@@ -464,11 +465,15 @@ static unsigned ending_work(void *self, const struct recipe *t)
 	if (!h->profile.seen.run.fault_ends || (h->focus && !has_last_fault(h->focus->find.plan)) ||
 	    !(nodes_to_restart(h, "power") | nodes_to_restart(h, "crash")) || (t->lead && has_last_fault(&t->plan)))
 		return WORK_NONE;
+	if (!t->lead && !h->focus && h->load.sizes.size && !map_count(&h->tries, mix_text(0, "scheduled ending")))
+		return WORK_SCHEDULED;
 	return count_endings(h, true) > count_endings(h, false) + 1 ? WORK_STALE : WORK_NEW;
 }
 
 static bool add_ending(void *self, struct recipe *t)
 {
+	if (t->is_scheduled && t->lead == &ending_generator)
+		map_increment(&((struct hunt_context *)self)->tries, mix_text(0, "scheduled ending"));
 	return draft_with(self, t, draft_ending);
 }
 
@@ -486,6 +491,8 @@ static void describe_endings(void *self, struct hunt_scope *scope)
 
 	if (runs)
 		strvec_addf(&scope->tested, "runs with a restart before the final reads: %" PRIu64, runs);
+	else if (ending_work(self, &(struct recipe){}) != WORK_NONE)
+		strvec_add(&scope->untested, "a restart before the final reads (the hunt was too short)");
 }
 
 const struct hunt_generator ending_generator = {"ending",          DIMENSION_FAULTS,      .work = ending_work,

@@ -36,9 +36,9 @@ enum { QUIET_RUNS = 28, QUIET_RUNS_PER_KIND = 14, MOST_QUIET_RUNS = 200, QUIET_U
  */
 enum step_kind {
 	STEP_LARGE_VALUES,
+	STEP_CONNECTIONS,
 	STEP_IDLE_PROBE,
 	STEP_PLAIN_PROBE,
-	STEP_CONNECTIONS,
 	STEP_SIZE_SEARCH,
 	STEP_TIME_SEARCH,
 };
@@ -47,6 +47,7 @@ struct aged_step {
 	enum step_kind kind;
 	struct store_age age;
 	int64_t size, connections;
+	bool follows_outage; /* an earlier probe's store has stopped working, and this one helps to find out why */
 
 	bool is_open;          /* it may get runs */
 	struct search *search; /* NULL until the step begins */
@@ -63,6 +64,7 @@ struct aged {
 	struct corpus *usual_corpus;
 	struct aged_step step[STEPS_MAX]; /* a step that was refused stays here, because its trial outlives it */
 	size_t nsteps;
+	bool has_stopped;    /* the last first run has failed its final phase, although no node has met a deadline */
 	bool met_limit;      /* a limit of resources has ended the probe */
 	bool is_fill_halved; /* the store has refused a write of the probe, so a longer load could meet that too */
 
@@ -131,6 +133,12 @@ static uint64_t estimate_us(const struct aged *a, const struct aged_step *step)
 	return dose_estimate_us(&a->account, step->age.writes, bytes, step->connections);
 }
 
+/* Puts the last entry of `untested` into the short summary too. */
+static void note_last_untested(struct aged *a)
+{
+	buf_addf(&a->notes, "%s%s", a->notes.len ? "; " : "", a->untested.v[a->untested.n - 1]);
+}
+
 /* ---- opening steps ---- */
 
 /* Adds a step with the kind and the doses of *like. */
@@ -141,6 +149,7 @@ static void open_step(struct aged *a, const struct aged_step *like)
 						  .age = like->age,
 						  .size = like->size,
 						  .connections = like->connections,
+						  .follows_outage = like->follows_outage,
 						  .is_open = true};
 }
 
@@ -178,9 +187,15 @@ static void open_after_size(struct aged *a, int64_t size)
 {
 	if (can_age(a))
 		open_probe(a, size);
-	if (size && a->load.has_own_sockets && !is_given(a, CONNECTIONS_VARIABLE))
+	if (!a->load.largest_size || is_given(a, CONNECTIONS_VARIABLE) || (!size && is_given(a, SIZE_VARIABLE)))
+		return;
+	if (a->load.has_own_sockets) {
 		open_step(a, &(struct aged_step){
 				     .kind = STEP_CONNECTIONS, .size = size, .connections = FIRST_CONNECTIONS});
+		return;
+	}
+	strvec_add(&a->untested, "idle connections (only the built-in clients open them)");
+	note_last_untested(a);
 }
 
 /* Opens the first step, if the test has a store and says when its set-up ends. */
@@ -232,11 +247,15 @@ static bool is_search_due(const struct aged *a, uint64_t cost_us)
 	       dose_fits_time(&a->account, cost_us);
 }
 
-/* Returns whether the step's next run has large values and a narrow link (search/hunt/faults/load.c). */
-static bool is_narrow_link_next(const struct aged *a, const struct aged_step *step)
+/*
+ * Returns whether the step's next run is one that its search schedules for large values: the restart before the final
+ * reads (search/hunt/faults/restarts.c), and then perhaps the narrow link (search/hunt/faults/load.c).
+ */
+static bool is_scheduled_run_next(const struct aged *a, const struct aged_step *step)
 {
-	return step->kind == STEP_LARGE_VALUES && step->runs == 1 &&
-	       may_keep_link_narrow(search_profile(a->usual), &a->load, &a->o->run);
+	const bool has_link = may_keep_link_narrow(search_profile(a->usual), &a->load, &a->o->run);
+
+	return step->kind == STEP_LARGE_VALUES && step->runs <= (has_link ? 2 : 1);
 }
 
 static bool is_due(const struct aged *a, const struct aged_step *step)
@@ -247,11 +266,13 @@ static bool is_due(const struct aged *a, const struct aged_step *step)
 		return false;
 	if (step->search)
 		return search_state(step->search) == SEARCH_READY &&
-		       (is_narrow_link_next(a, step) || is_search_due(a, cost_us));
+		       (is_scheduled_run_next(a, step) || is_search_due(a, cost_us));
 	if (step->kind == STEP_LARGE_VALUES) /* it costs only a few usual runs */
 		return true;
 	if (step->kind == STEP_CONNECTIONS)
-		return dose_fits_time(&a->account, cost_us) && dose_fits_runs(&a->account, cost_us);
+		return dose_fits_time(&a->account, cost_us);
+	if (step->follows_outage)
+		return true;
 	return is_probe(step) ? is_probe_due(a, cost_us) : is_search_due(a, cost_us);
 }
 
@@ -346,17 +367,16 @@ void aged_configure(const struct aged *a, struct trial *t)
 
 void aged_check_setup(struct aged *a, struct trial *t)
 {
+	const struct aged_step *step = &a->step[step_of(a, t)];
+
 	if (!t->control)
 		return;
 	a->met_limit = t->res.cls == CLASS_LIMIT;
+	a->has_stopped = dose_has_stopped_working(&t->res);
+	if (a->has_stopped && step->follows_outage && step->kind == STEP_IDLE_PROBE)
+		return;
 	if (t->res.cls != CLASS_PASS && !dose_shows_bug(search_profile(a->usual), &t->res))
 		t->res.cls = CLASS_SETUP;
-}
-
-/* Puts the last entry of `untested` into the short summary too. */
-static void note_last_untested(struct aged *a)
-{
-	buf_addf(&a->notes, "%s%s", a->notes.len ? "; " : "", a->untested.v[a->untested.n - 1]);
 }
 
 static void add_untested_after_run(struct aged *a, const struct aged_step *step, const struct run_result *res)
@@ -369,13 +389,13 @@ static void add_untested_after_run(struct aged *a, const struct aged_step *step,
 	free(text);
 }
 
-/* Returns whether the first run of a step shows that the store or the test cannot take that much. */
-static bool is_refused(const struct run_result *res)
+/* Returns whether the first run of a step shows that the store or the test cannot take as much as that step adds. */
+static bool is_refused(const struct aged_step *step, const struct run_result *res)
 {
 	const struct size_record *sizes = &res->workload.sizes;
 
 	return res->cls == CLASS_SETUP ||
-	       (res->cls == CLASS_PASS && (sizes->refuses_size || sizes->refuses_connections));
+	       (res->cls == CLASS_PASS && (step->connections ? sizes->refuses_connections : sizes->refuses_size));
 }
 
 /* Returns the step with the first dose of this kind if the store has refused that, and otherwise NULL. */
@@ -390,16 +410,19 @@ static const struct aged_step *first_refused(const struct aged *a, const struct 
 /* Handles the first run with large values: it halves them after a refusal, and otherwise opens the next steps. */
 static void learn_large_values(struct aged *a, struct aged_step *step, const struct run_result *res)
 {
-	const bool is_accepted = res->cls == CLASS_PASS && !is_refused(res);
+	const bool is_accepted = res->cls == CLASS_PASS && !is_refused(step, res) && res->workload.sizes.size;
 
 	step->is_open = is_accepted;
-	if (is_refused(res) && step->size / 2 >= LEAST_SIZE) {
+	if (is_refused(step, res) && step->size / 2 >= LEAST_SIZE) {
 		open_step(a, &(struct aged_step){.kind = STEP_LARGE_VALUES, .size = step->size / 2});
 		return;
 	}
-	if (is_refused(res)) {
+	if (is_refused(step, res)) {
 		strvec_addf(&a->untested, "large values (even %" PRId64 " kB were refused: %s)", step->size / 1000,
 			    *res->workload.sizes.refusal ? res->workload.sizes.refusal : res->message);
+		note_last_untested(a);
+	} else if (res->cls == CLASS_PASS && !is_accepted) {
+		strvec_add(&a->untested, "large values (the client does not pass the member \"payload\" on)");
 		note_last_untested(a);
 	} else if (is_accepted && first_refused(a, step)) {
 		strvec_addf(&a->untested, "larger values (the store accepted %" PRId64 " kB, and refused twice that)",
@@ -417,10 +440,10 @@ static void learn_connections(struct aged *a, struct aged_step *step, const stru
 	struct aged_step half = *step;
 
 	half.connections /= 2;
-	step->is_open = res->cls == CLASS_PASS && !is_refused(res);
-	if (is_refused(res) && half.connections >= LEAST_CONNECTIONS) {
+	step->is_open = res->cls == CLASS_PASS && !is_refused(step, res);
+	if (is_refused(step, res) && half.connections >= LEAST_CONNECTIONS) {
 		open_step(a, &half);
-	} else if (is_refused(res)) {
+	} else if (is_refused(step, res)) {
 		strvec_addf(&a->untested, "idle connections (even %" PRId64 " were refused: %s)", step->connections,
 			    *res->workload.sizes.refusal ? res->workload.sizes.refusal : res->message);
 		note_last_untested(a);
@@ -501,8 +524,16 @@ static void learn_probe(struct aged *a, struct aged_step *step, const struct run
 	step->is_open = false;
 	if (halve_refused_probe(a, step, res))
 		return;
-	if (res->cls == CLASS_SETUP && step->kind == STEP_IDLE_PROBE && fill->stage >= FILL_IDLES) {
+	if (res->cls == CLASS_SETUP && step->kind == STEP_IDLE_PROBE && !step->follows_outage &&
+	    fill->stage >= FILL_IDLES) {
 		plain.kind = STEP_PLAIN_PROBE;
+		plain.follows_outage = a->has_stopped;
+		open_step(a, &plain);
+		return;
+	}
+	/* The store has taken the same fill and load, so no quota explains its errors. Their repetition is a find. */
+	if (res->cls == CLASS_PASS && step->kind == STEP_PLAIN_PROBE && step->follows_outage) {
+		plain.kind = STEP_IDLE_PROBE;
 		open_step(a, &plain);
 		return;
 	}
@@ -511,7 +542,7 @@ static void learn_probe(struct aged *a, struct aged_step *step, const struct run
 		return;
 	}
 	if (res->cls == CLASS_PASS && !has_own_client(a))
-		strvec_addf(&a->tested, "a fill of %" PRId64 " writes, whose requests had %" PRId64 " MB", fill->writes,
+		strvec_addf(&a->tested, "a fill of %" PRId64 " writes with %" PRId64 " MB", fill->writes,
 			    fill->accepted_bytes / 1000000);
 	if (res->cls == CLASS_PASS && step->kind == STEP_PLAIN_PROBE && !has_own_client(a)) {
 		strvec_addf(&a->untested,
@@ -564,6 +595,10 @@ void aged_count_other(struct aged *a, const struct trial *t)
 	if (a->account.usual_runs == 1) { /* this run has given the usual search its profile */
 		a->load = t->res.workload;
 		open_first(a);
+		if (a->load.sizes.refuses_connections) {
+			strvec_addf(&a->untested, "idle connections (%s)", a->load.sizes.refusal);
+			note_last_untested(a);
+		}
 	}
 }
 
@@ -576,8 +611,7 @@ static void describe_search(const struct aged *a, const struct aged_step *step, 
 
 	if (step->kind == STEP_LARGE_VALUES)
 		strvec_addf(&scope->tested, "%s of up to %" PRId64 " kB in %" PRIu64 " run%s",
-			    a->load.has_large_fill ? "values" : "requests with payloads, which a client may ignore,",
-			    step->size / 1000, step->runs, plural);
+			    a->load.has_large_fill ? "values" : "payloads", step->size / 1000, step->runs, plural);
 	else if (step->kind == STEP_CONNECTIONS)
 		strvec_addf(&scope->tested, "%" PRId64 " idle connections in %" PRIu64 " run%s", step->connections,
 			    step->runs, plural);
@@ -599,7 +633,8 @@ static void describe_postponed(struct aged *a, const struct aged_step *step)
 	char needed[32];
 
 	if (step->kind == STEP_LARGE_VALUES)
-		buf_adds(&text, "large values");
+		buf_adds(&text, can_age(a) ? "large values, idle connections and a fill"
+					   : "large values and idle connections");
 	else if (step->kind == STEP_CONNECTIONS)
 		buf_addf(&text, "%" PRId64 " idle connections", step->connections);
 	else if (!is_probe(step))
@@ -609,15 +644,14 @@ static void describe_postponed(struct aged *a, const struct aged_step *step)
 	else
 		buf_addf(&text, "a fill of %" PRId64 " writes", step->age.writes);
 	duration_print(dose_needed_s(&a->account, cost_us) * NS_PER_S, needed, sizeof needed);
-	if (step->kind == STEP_LARGE_VALUES || a->all_runs < FIRST_STEP_RUN ||
-	    (dose_fits_time(&a->account, cost_us) && dose_fits_runs(&a->account, cost_us))) {
-		strvec_add(&a->untested, text.data);
-	} else {
+	if (step->kind == STEP_LARGE_VALUES ||
+	    (dose_fits_time(&a->account, cost_us) && (!is_probe(step) || dose_fits_runs(&a->account, cost_us))))
+		strvec_addf(&a->untested, "%s (the hunt was too short)", text.data);
+	else
 		strvec_addf(&a->untested, "%s (it would take over a fifth of this hunt; -for %s%s has room)", text.data,
 			    needed, a->o->run.max_runs ? " without -runs" : "");
-		if (is_probe(step) && !a->is_fill_halved) /* that refusal has its own note */
-			note_last_untested(a);
-	}
+	if (!is_probe(step) || !a->is_fill_halved) /* that refusal has its own note */
+		note_last_untested(a);
 	buf_clear(&text);
 }
 

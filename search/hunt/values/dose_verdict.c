@@ -60,3 +60,17 @@ bool dose_shows_bug(const struct profile *usual, const struct run_result *res)
 		return true;
 	return !load->may_lose_keys && (*res->violation.summary || !strcmp(res->group, WORKLOAD_LOST_WRITE_GROUP));
 }
+
+bool dose_has_stopped_working(const struct run_result *res)
+{
+	struct observed seen;
+
+	if (res->cls != CLASS_LIVENESS || res->workload.fill.stage != FILL_DONE || res->workload.sizes.refuses_size ||
+	    !strcmp(res->group, WORKLOAD_LOST_WRITE_GROUP))
+		return false;
+	observed_view(&res->observed, &seen);
+	for (size_t i = 0; i < seen.run.nnodes; i++)
+		if (seen.node[i].failed_status == STATUS_TIMEOUT)
+			return false;
+	return true;
+}

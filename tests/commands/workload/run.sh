@@ -106,8 +106,8 @@ simrun workload register -for 2s -keys 1 -rate 10 -read '! [ -e k$KEY ] || cat k
 	-write '[ -e writable ] && echo $VALUE >t$VALUE && mv t$VALUE k$KEY'
 END
 	answers 2 'a warning if nine of ten writes fail' "$failed" "${calm[@]}" sh late.sh 15
-	says 'it means not tested' 'not tested: .*writes or more failed'
-	answers 2 'also in a hunt' 'writes or more failed' simrun hunt -j 1 -runs 2 -faults pause sh late.sh 15
+	says 'it means not tested' 'not tested: .*writes or more, failed'
+	answers 2 'also in a hunt' 'writes or more, failed' simrun hunt -j 1 -runs 2 -faults pause sh late.sh 15
 	answers 2 'a dequeue from an empty queue is no write' "$failed" "${calm[@]}" sh -c 'SIMRUN_NODE=db sh -c "sleep 20; : >open; sleep 99" &
 		simrun workload queue -for 4s -clients 1 -rate 4 -enqueue "[ ! -e queue -o -e open ] && echo \$VALUE >>queue" \
 			-dequeue "! [ -s queue ] || { head -n 1 queue; sed -i 1d queue; }"'

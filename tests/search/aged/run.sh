@@ -14,7 +14,6 @@ cat >test.sh <<END
 #!/bin/sh
 SIMRUN_NODE=db \${UNDER-} $python -S -B store.py serve &
 name=\$1 && shift
-echo "the run has \${SIMRUN_IDLE_CONNECTIONS:-no} idle connections"
 simrun workload "\$name" -targets tcp://db:7001 -for 3s -rate 20 "\$@"
 END
 cat >own.sh <<END
@@ -77,7 +76,7 @@ part_sizes() {
 	equal 'and shrinking halves them' "$(age_of "$(failed_run)")" SIMRUN_VALUE_SIZE=250000
 	fails_with 'a hang after a refusal is a find' liveness "${pauses[@]}" -runs 14 -until-fail -shrink 0 -env BUG=chokes \
 		-env LIMIT=600000 ./test.sh kv
-	succeeds 'a store may refuse them' "${pauses[@]}" -runs 20 -for 20s -env LIMIT=300000 ./test.sh kv
+	succeeds 'a store may refuse them' "${pauses[@]}" -runs 17 -for 20s -env SIMRUN_IDLE_CONNECTIONS=0 -env LIMIT=300000 ./test.sh kv
 	equal 'the hunt then halves them' "$(doses SIMRUN_VALUE_SIZE)" '1000000 500000 250000'
 	says 'and says what the store has accepted' '^note: not tested: larger values \(the store accepted 250 kB'
 	equal 'a fill that takes over a fifth of the hunt is left out' "$(aged_runs)" 0
@@ -91,13 +90,28 @@ part_early_fill() {
 }
 
 part_connections() {
-	local early=("${pauses[@]}" -runs 9999 -until-fail -shrink 0)
-	rm -rf .simrun
-	exits 1 'a hunt finds a bug of many connections' "${early[@]}" -env BUG=selects ./test.sh kv -fill 0
+	local short=("${pauses[@]}" -runs 18 -until-fail -shrink 0)
+	exits 1 'a short hunt finds a bug of many connections' "${short[@]}" -env BUG=selects ./test.sh kv
 	equal 'with 1,100 of them' "$(doses SIMRUN_IDLE_CONNECTIONS)" 1100
-	exits 0 'a store may refuse them' "${pauses[@]}" -runs 9999 -env CLIENTS=600 -until-output 'has 550 idle' \
-		./test.sh kv -fill 0
+	succeeds 'a store may refuse them' "${short[@]}" -env CLIENTS=600 ./test.sh kv
 	equal 'the hunt then halves them' "$(doses SIMRUN_IDLE_CONNECTIONS)" '1100 550'
+	succeeds 'it may refuse those of the user too' "${short[@]}" -runs 14 -env CLIENTS=20 -env SIMRUN_IDLE_CONNECTIONS=30 ./test.sh kv
+	equal 'which says nothing about large values' "$(doses SIMRUN_VALUE_SIZE)" 1000000
+	says 'and the pass counts them' 'idle connections \(the server closed 1[0-9] of 30'
+}
+
+part_reports() {
+	succeeds 'a client may ignore the payload' "${pauses[@]}" -runs 14 ./test.sh log -- $python -S -B store.py relay
+	says 'the pass then lacks large values' '^note: not tested: large values \(the client does not pass'
+	says 'and idle connections' 'only the built-in clients'
+	succeeds 'a very short hunt' "${pauses[@]}" -runs 2 ./test.sh kv
+	says 'names what it has left out' '^note: not tested: large values, idle connections and a fill'
+	answers 2 'a refused -fill is named as such' 'not tested: the fill' "${calm[@]}" -env LIMIT=30000 ./test.sh kv -fill 5 -for 1s
+}
+
+part_restart() {
+	fails_with 'large values get an early restart' 'damaged value' simrun hunt -j 1 -seed 1 -runs 14 -faults crash -until-fail \
+		-shrink 0 -env BUG=truncates -env SIMRUN_IDLE_CONNECTIONS=0 ./test.sh queue -write-percent 90
 }
 
 part_size() {
@@ -184,6 +198,10 @@ part_queue_expiry() {
 		./test.sh queue -retention any
 }
 
+part_errors() {
+	fails_with 'lasting errors after the idle time are a find' liveness "${probe[@]}" -until-fail -shrink 0 -env BUG=quits ./test.sh kv
+}
+
 part_expiry() {
 	rm -rf .simrun
 	exits 1 'a run whose keys expire' "${calm[@]}" -env BUG=expires -env SIMRUN_FILL=20 -env SIMRUN_AGE=2h ./test.sh kv -rate 5 -min-ops 2
@@ -202,8 +220,8 @@ part_own_client() {
 
 case ${1:-} in
 '') set -- fill size payloads ;;
-long) set -- sizes early_fill correct limits hangs own_timeout shrink expiry queue_expiry ;;
-soak) set -- connections time own_client ;;
+long) set -- sizes connections reports restart early_fill correct limits hangs own_timeout shrink expiry queue_expiry ;;
+soak) set -- errors time own_client ;;
 esac
 for part; do "part_$part"; done
 done_testing

@@ -18,6 +18,8 @@ SEGMENT is the size of a segment, and BUG one of these:
   cuts      it keeps only the first 30 kB of a value or a payload
   overflows it ends with an exception at a value of more than 200 kB
   chokes    it answers nothing once it has rejected a request
+  quits     after an hour, it answers each write with an error
+  truncates its segment gets only the first 30 kB of a value
   selects   it uses select(), which cannot take a descriptor above 1023
 
 It rejects a request of more than LIMIT bytes, and closes each connection beyond CLIENTS. With IGNORE set, it ignores
@@ -43,6 +45,7 @@ class Store:
         os.makedirs("data", exist_ok=True)
         numbers = sorted(int(name) for name in os.listdir("data") if name.isdigit()) or [0]
         self.number, self.size, self.is_stuck = numbers[-1], 0, False
+        self.has_quit = False
         self.values: dict[str, str | None] = {}
         self.first_values: dict[str, str | None] = {}
         self.lists: dict[str, list[int | str]] = {}
@@ -77,6 +80,8 @@ class Store:
             if BUG == "hangs":
                 time.sleep(1000 * HOUR)
             self.start_segment()
+        if BUG == "truncates":
+            change = [[f, key, value[:30000] if isinstance(value, str) else value] for f, key, value in change]
         if BUG != "unsynced":
             self.size += self.file.write(json.dumps(change).encode() + b"\n")
         os.fsync(self.file.fileno())
@@ -120,12 +125,13 @@ class Store:
             return {"offset": len(self.lists[key]) - 1}
         if kind not in ("write", "delete"):
             return {"type": "error", "code": 10}
-        if BUG == "refuses" and self.size > SEGMENT:
+        if (BUG == "refuses" and self.size > SEGMENT) or self.has_quit:
             return {"type": "error", "code": 14, "text": "quota exceeded"}
         self.transact([["w", key, text]])
         return {}
 
     def end_hour(self) -> None:
+        self.has_quit = BUG == "quits"
         if BUG == "expires":
             self.values.clear()
         elif BUG == "sleeps":
@@ -210,4 +216,10 @@ def check() -> None:
             sys.exit("the first key is lost")
 
 
-{"serve": serve, "relay": relay, "fill": fill, "check": check}[sys.argv[1]]()
+def relay() -> None:
+    """A client program that ignores payloads."""
+    for line in sys.stdin:
+        print(json.dumps(ask({name: value for name, value in json.loads(line).items() if name != "payload"})), flush=True)
+
+
+{"serve": serve, "relay": relay, "relay": relay, "fill": fill, "check": check}[sys.argv[1]]()
