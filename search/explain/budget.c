@@ -21,14 +21,16 @@ bool budget_overtakes(struct claim later, struct claim earlier)
 
 /*
  * Returns by how much a new failure may overdraw the account. That pays for a whole explanation if runs are cheap. With
- * expensive runs it pays only for a few, because the search would otherwise lose most of a short hunt.
+ * expensive runs it pays only for a few, because the search would otherwise lose most of a short hunt. A failure whose
+ * runs cost several usual ones gets no advance, since the search can do much more with that.
  */
-static uint64_t advance_us(struct balance b)
+static uint64_t advance_us(struct balance b, struct claim c)
 {
 	constexpr uint64_t ADVANCE_RUNS = 120;
 	constexpr uint64_t ADVANCE_MAX_US = 10000000;
+	constexpr uint64_t COSTLY_FACTOR = 3;
 
-	return MIN(ADVANCE_RUNS * b.usual_us, ADVANCE_MAX_US);
+	return c.run_us > COSTLY_FACTOR * b.usual_us ? 0 : MIN(ADVANCE_RUNS * b.usual_us, ADVANCE_MAX_US);
 }
 
 bool budget_affords(struct balance b, struct claim c)
@@ -40,7 +42,7 @@ bool budget_affords(struct balance b, struct claim c)
 
 	if (c.urgency == URGENCY_DECIDES || b.explaining_us + runs * c.run_us <= b.search_us)
 		return true;
-	return c.urgency == URGENCY_NEW && b.explaining_us + advanced_runs * c.run_us <= b.search_us + advance_us(b);
+	return c.urgency == URGENCY_NEW && b.explaining_us + advanced_runs * c.run_us <= b.search_us + advance_us(b, c);
 }
 
 bool budget_has_surplus(struct balance b)
