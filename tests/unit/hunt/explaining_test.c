@@ -28,9 +28,9 @@ static void a_new_failure_gets_an_advance(void **state)
 {
 	const struct balance cheap = {.usual_us = 20 * MS}, costly = {.search_us = 12 * SECOND, .usual_us = SECOND};
 
-	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_NEW, .run_us = 20 * MS}), 60);
+	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_NEW, .run_us = 20 * MS}), 120);
 	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_SPARE, .run_us = 20 * MS}), 0);
-	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_NEW, .run_us = 500 * MS}), 0);
+	assert_int_equal(runs_paid(cheap, (struct claim){.urgency = URGENCY_NEW, .run_us = 70 * MS}), 0);
 	assert_int_equal(runs_paid(costly, (struct claim){.urgency = URGENCY_NEW, .run_us = SECOND}), 22);
 	assert_true(budget_affords(cheap, (struct claim){.urgency = URGENCY_DECIDES, .run_us = SECOND}));
 }
