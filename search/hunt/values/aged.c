@@ -64,7 +64,7 @@ struct aged {
 	struct corpus *usual_corpus;
 	struct aged_step step[STEPS_MAX]; /* a step that was refused stays here, because its trial outlives it */
 	size_t nsteps;
-	bool has_stopped;    /* the last first run has failed its final phase, although no node has met a deadline */
+	bool has_stopped;    /* the last first run has failed its final phase, although no node has ended early */
 	bool met_limit;      /* a limit of resources has ended the probe */
 	bool is_fill_halved; /* the store has refused a write of the probe, so a longer load could meet that too */
 
@@ -372,7 +372,7 @@ void aged_check_setup(struct aged *a, struct trial *t)
 	if (!t->control)
 		return;
 	a->met_limit = t->res.cls == CLASS_LIMIT;
-	a->has_stopped = dose_has_stopped_working(&t->res);
+	a->has_stopped = dose_has_stopped_working(search_profile(a->usual), &t->res);
 	if (a->has_stopped && step->follows_outage && step->kind == STEP_IDLE_PROBE)
 		return;
 	if (t->res.cls != CLASS_PASS && !dose_shows_bug(search_profile(a->usual), &t->res))

@@ -61,7 +61,7 @@ bool dose_shows_bug(const struct profile *usual, const struct run_result *res)
 	return !load->may_lose_keys && (*res->violation.summary || !strcmp(res->group, WORKLOAD_LOST_WRITE_GROUP));
 }
 
-bool dose_has_stopped_working(const struct run_result *res)
+bool dose_has_stopped_working(const struct profile *usual, const struct run_result *res)
 {
 	struct observed seen;
 
@@ -69,8 +69,12 @@ bool dose_has_stopped_working(const struct run_result *res)
 	    !strcmp(res->group, WORKLOAD_LOST_WRITE_GROUP))
 		return false;
 	observed_view(&res->observed, &seen);
-	for (size_t i = 0; i < seen.run.nnodes; i++)
-		if (seen.node[i].failed_status == STATUS_TIMEOUT)
+	/* A node that has ended by itself has no phase that checks it. */
+	for (size_t i = 1; i < seen.run.nnodes; i++) {
+		const int node = profile_node(usual, seen.node[i].name);
+
+		if (node >= 0 && usual->seen.node[node].checked_ns && !seen.node[i].checked_ns)
 			return false;
+	}
 	return true;
 }

@@ -17,8 +17,8 @@
 bool dose_shows_bug(const struct profile *usual, const struct run_result *res);
 /*
  * Returns whether the store has taken the whole fill, and has then kept answering with errors until the final phase
- * failed. That is a bug unless a quota explains it. It is false if a node has met the deadline of timeout(1).
+ * failed. That is a bug unless a quota explains it. It is false if a node has ended early, as under timeout(1).
  */
-bool dose_has_stopped_working(const struct run_result *res);
+bool dose_has_stopped_working(const struct profile *usual, const struct run_result *res);
 
 #endif
