@@ -163,7 +163,7 @@ void continue_connecting(struct workload *w)
 {
 	if (w->idle.step != IDLE_RESTS)
 		return;
-	w->outcome.sizes.connections = w->spec.connections;
+	w->outcome.sizes.connections = (int64_t)w->idle.opened;
 	if (*w->idle.refusal) {
 		refuse(w, &w->outcome.sizes.refuses_connections, w->idle.refusal);
 		idle_close(&w->idle);

@@ -9,8 +9,9 @@
 #include <stdlib.h>
 #include <time.h>
 
-/* A connection may take as long as two retransmissions of its SYN. A server with a limit closes the surplus at once. */
-static const struct timespec connect_timeout = {.tv_sec = 4}, close_timeout = {.tv_nsec = 100 * NS_PER_MS};
+/* A connection may take as long as one retransmission of its SYN. A server with a limit closes the surplus at once. */
+static const struct timespec connect_timeout = {.tv_sec = 1, .tv_nsec = 200 * NS_PER_MS},
+			     close_timeout = {.tv_nsec = 100 * NS_PER_MS};
 
 void idle_open(struct idle_connections *all, struct workload_host *host, const union socket_address *address, size_t n)
 {

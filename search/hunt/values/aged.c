@@ -439,17 +439,19 @@ static void learn_connections(struct aged *a, struct aged_step *step, const stru
 {
 	struct aged_step half = *step;
 
-	half.connections /= 2;
+	/* A server that has stopped accepting would do so again, and may spin meanwhile. */
+	do
+		half.connections /= 2;
+	while (half.connections > res->workload.sizes.connections);
 	step->is_open = res->cls == CLASS_PASS && !is_refused(step, res);
 	if (is_refused(step, res) && half.connections >= LEAST_CONNECTIONS) {
 		open_step(a, &half);
 	} else if (is_refused(step, res)) {
-		strvec_addf(&a->untested, "idle connections (even %" PRId64 " were refused: %s)", step->connections,
+		strvec_addf(&a->untested, "idle connections (%" PRId64 " were refused: %s)", step->connections,
 			    *res->workload.sizes.refusal ? res->workload.sizes.refusal : res->message);
 		note_last_untested(a);
 	} else if (step->is_open && first_refused(a, step)) {
-		strvec_addf(&a->untested,
-			    "more idle connections (the store accepted %" PRId64 ", and refused twice that)",
+		strvec_addf(&a->untested, "more idle connections (the store accepted %" PRId64 ", and refused more)",
 			    step->connections);
 		note_last_untested(a);
 	}
