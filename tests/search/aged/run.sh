@@ -101,7 +101,7 @@ part_connections() {
 }
 
 part_reports() {
-	succeeds 'a client may ignore the payload' "${pauses[@]}" -runs 14 ./test.sh log -- $python -S -B store.py relay
+	succeeds 'a client may ignore the payload' "${pauses[@]}" -runs 14 ./test.sh log -- "$python" -S -B store.py strip
 	says 'the pass then lacks large values' '^note: not tested: large values \(the client does not pass'
 	says 'and idle connections' 'only the built-in clients'
 	succeeds 'a very short hunt' "${pauses[@]}" -runs 2 ./test.sh kv

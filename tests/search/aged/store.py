@@ -216,10 +216,12 @@ def check() -> None:
             sys.exit("the first key is lost")
 
 
-def relay() -> None:
+def strip() -> None:
     """A client program that ignores payloads."""
     for line in sys.stdin:
-        print(json.dumps(ask({name: value for name, value in json.loads(line).items() if name != "payload"})), flush=True)
+        print(
+            json.dumps(ask({name: value for name, value in json.loads(line).items() if name != "payload"})), flush=True
+        )
 
 
-{"serve": serve, "relay": relay, "relay": relay, "fill": fill, "check": check}[sys.argv[1]]()
+{"serve": serve, "relay": relay, "strip": strip, "fill": fill, "check": check}[sys.argv[1]]()
