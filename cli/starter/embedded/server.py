@@ -18,7 +18,8 @@ STATEMENTS = {
     "write": "INSERT OR REPLACE INTO kv VALUES (:key, :value)",
     "delete": "DELETE FROM kv WHERE key = :key",
 }
-STORAGE_ERRORS = ("SQLITE_IOERR", "SQLITE_FULL", "SQLITE_CANTOPEN", "SQLITE_READONLY")
+# SQLite reports a failed read as corruption. Real corruption still fails the test, because the restart meets it again.
+STORAGE_ERRORS = ("SQLITE_IOERR", "SQLITE_FULL", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_CORRUPT")
 
 
 # After a disk error, simrun lets a server exit, restarts it and checks its data. An uncaught exception would be
@@ -28,8 +29,8 @@ STORAGE_ERRORS = ("SQLITE_IOERR", "SQLITE_FULL", "SQLITE_CANTOPEN", "SQLITE_READ
 def stop_on_storage_error() -> Iterator[None]:
     try:
         yield
-    except sqlite3.OperationalError as error:
-        if not error.sqlite_errorname.startswith(STORAGE_ERRORS):
+    except sqlite3.DatabaseError as error:
+        if not getattr(error, "sqlite_errorname", "").startswith(STORAGE_ERRORS):
             raise
         print(f"stopping after a disk I/O error: {error}", file=sys.stderr, flush=True)
         os._exit(1)  # sys.exit() would end only the calling thread
