@@ -211,8 +211,10 @@ static void begin_search(struct hunt *h, const struct trial *t)
 {
 	struct buf line = {0};
 
-	if (turns_search_of(h->turns, t) != h->search) { /* other values may make all runs much longer */
-		h->source.usual_ms = MAX(h->source.usual_ms, t->res.real_ms);
+	if (turns_search_of(h->turns, t) != h->search) {
+		/* Other values may make all runs much longer. Runs with large doses have a growth of their own. */
+		if (t->growth <= 1)
+			h->source.usual_ms = MAX(h->source.usual_ms, t->res.real_ms);
 		return;
 	}
 	json_decref(h->usual_output);

@@ -55,6 +55,7 @@ struct aged_step {
 	struct corpus corpus;
 	uint64_t runs;    /* that have started */
 	uint64_t cost_us; /* of its finished runs with faults */
+	unsigned growth;  /* its first run took so many times the wall-clock time of the usual one */
 };
 
 struct aged {
@@ -69,6 +70,7 @@ struct aged {
 	bool is_fill_halved; /* the store has refused a write of the probe, so a longer load could meet that too */
 
 	struct workload_record load; /* of the usual run without faults */
+	int64_t usual_ms;            /* the wall-clock time of that run; at least 1 */
 	struct dose_account account;
 	size_t finds;
 	uint64_t quiet_runs, quiet_us; /* since the last new find */
@@ -357,9 +359,10 @@ struct search *aged_search_of(const struct aged *a, const struct trial *t)
 
 void aged_configure(const struct aged *a, struct trial *t)
 {
-	if (t->control)
-		t->growth = FILL_GROWTH;
-	if (is_probe(&a->step[step_of(a, t)])) /* no run continues from a probe */
+	const struct aged_step *step = &a->step[step_of(a, t)];
+
+	t->growth = t->control ? FILL_GROWTH : MAX(t->growth, 1U) * step->growth;
+	if (is_probe(step)) /* no run continues from a probe */
 		t->cfg.snapshot_points = NULL;
 }
 
@@ -568,6 +571,8 @@ size_t aged_learn(struct aged *a, struct trial *t)
 
 	ENSURE(index < a->nsteps);
 	a->account.dosed_us += dose_cost_us(&t->res);
+	if (t->control)
+		step->growth = (unsigned)(1 + t->res.real_ms / a->usual_ms);
 	if (is_probe(step)) {
 		learn_probe(a, step, &t->res);
 		return 0;
@@ -596,6 +601,7 @@ void aged_count_other(struct aged *a, const struct trial *t)
 	a->quiet_us += dose_cost_us(&t->res);
 	if (a->account.usual_runs == 1) { /* this run has given the usual search its profile */
 		a->load = t->res.workload;
+		a->usual_ms = MAX(t->res.real_ms, (int64_t)1);
 		open_first(a);
 		if (a->load.sizes.refuses_connections) {
 			strvec_addf(&a->untested, "idle connections (%s)", a->load.sizes.refusal);
