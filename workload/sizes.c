@@ -80,6 +80,20 @@ json_t *sizes_enlarge(struct workload *w, json_t *request)
 	return request;
 }
 
+json_t *sizes_read_back(struct workload *w)
+{
+	if (w->large.read_back != READ_BACK_DUE)
+		return nullptr;
+	w->large.read_back = READ_BACK_SENT;
+	return json_pack("{s:s, s:I}", "type", "read", "key", (json_int_t)w->large.accepted_key);
+}
+
+static bool is_read_back(const struct workload *w, const json_t *request)
+{
+	return w->large.read_back == READ_BACK_SENT && request_observes(request) &&
+	       json_number_at(request, "key") == w->large.accepted_key;
+}
+
 bool sizes_is_large(const struct workload *w, const json_t *request)
 {
 	const int64_t filler = kv_value_label(json_object_get(request, member_of(w))).filler;
@@ -101,14 +115,28 @@ static void refuse(struct workload *w, bool *flag, const char *what)
 
 /*
  * Returns whether a request that has ended with an error may have met a limit of size. A write has not, if the store
- * has accepted a value of the full size. A read that the store has rejected counts only in the final phase, because a
- * busy store rejects some reads of the load.
+ * has accepted a value of the full size. A read that the store has rejected counts only in the final phase or if it
+ * reads that value back, because a busy store rejects some reads of the load.
  */
 static bool may_exceed_limit(const struct workload *w, const json_t *request, const struct answer *answer)
 {
 	if (request_observes(request))
-		return w->large.sent && (answer->outcome == OUTCOME_UNKNOWN || w->phase > PHASE_LOAD);
+		return w->large.sent &&
+		       (answer->outcome == OUTCOME_UNKNOWN || w->phase > PHASE_LOAD || is_read_back(w, request));
 	return sizes_is_large(w, request) && !w->large.has_accepted;
+}
+
+/* Records that the store has accepted the first value of the full size, or has returned it. */
+static void note_success(struct workload *w, const json_t *request)
+{
+	if (is_read_back(w, request))
+		w->large.read_back = READ_BACK_NONE;
+	if (w->large.has_accepted || !w->spec.size ||
+	    kv_value_label(json_object_get(request, member_of(w))).filler != w->spec.size)
+		return;
+	w->large.has_accepted = true;
+	w->large.accepted_key = json_number_at(request, "key");
+	w->large.read_back = w->kind->has_texts && w->phase == PHASE_LOAD ? READ_BACK_DUE : READ_BACK_NONE;
 }
 
 void sizes_note_answer(struct workload *w, const struct client *client, const json_t *request,
@@ -119,8 +147,7 @@ void sizes_note_answer(struct workload *w, const struct client *client, const js
 	record->requests++;
 	record->bytes += answer->text_bytes;
 	if (answer->outcome == OUTCOME_OK) {
-		w->large.has_accepted |=
-			w->spec.size && kv_value_label(json_object_get(request, member_of(w))).filler == w->spec.size;
+		note_success(w, request);
 		return;
 	}
 	w->large.misdirected += answer->is_not_leader && sizes_is_large(w, request);

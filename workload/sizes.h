@@ -31,6 +31,8 @@ void continue_idling(struct workload *w);
 /* sizes.c */
 /* Gives a request of the fill or the load its large value or payload, if one is due. Returns the request. */
 json_t *sizes_enlarge(struct workload *w, json_t *request);
+/* Returns a new request that reads the first accepted value of the full size, if that is due; otherwise nullptr. */
+json_t *sizes_read_back(struct workload *w);
 /* Returns the length of the request's value or payload; 0 if it has only numbers. */
 int64_t sizes_bytes_of(const struct workload *w, const json_t *request);
 /* Returns whether sizes_enlarge() has made the request large. */

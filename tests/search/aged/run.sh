@@ -80,6 +80,10 @@ part_sizes() {
 	equal 'the hunt then halves them' "$(doses SIMRUN_VALUE_SIZE)" '1000000 500000 250000'
 	says 'and says what the store has accepted' '^note: not tested: larger values \(the store accepted 250 kB'
 	equal 'a fill that takes over a fifth of the hunt is left out' "$(aged_runs)" 0
+	# One key and few reads: the next write replaces a large value before a read of the load meets it.
+	succeeds 'a store may accept more than it can return' "${pauses[@]}" -runs 17 -for 20s -env SIMRUN_IDLE_CONNECTIONS=0 \
+		-env READ_LIMIT=450000 ./test.sh kv -keys 1 -clients 1 -write-percent 95
+	equal 'the hunt then halves the values too' "$(doses SIMRUN_VALUE_SIZE)" '1000000 500000 250000'
 }
 
 part_early_fill() {

@@ -23,7 +23,7 @@ SEGMENT is the size of a segment, and BUG one of these:
   selects   it uses select(), which cannot take a descriptor above 1023
 
 It rejects a request of more than LIMIT bytes, and closes each connection beyond CLIENTS. With IGNORE set, it ignores
-payloads.
+payloads. It cannot return a value of more than READ_LIMIT bytes.
 """
 
 import json
@@ -36,6 +36,7 @@ import time
 BUG = os.environ.get("BUG", "")
 SEGMENT = int(os.environ.get("SEGMENT", "4194304"))
 LIMIT = int(os.environ.get("LIMIT", "9000000"))
+READ_LIMIT = int(os.environ.get("READ_LIMIT", "9000000"))
 CLIENTS = int(os.environ.get("CLIENTS", "9000"))
 HOUR = 3600
 
@@ -113,6 +114,8 @@ class Store:
             head = self.lists.get(key, [])[:1]
             self.transact([["pop", key, None] for _ in head])
             return {"value": head[0] if head else None}
+        if kind == "read" and len(str(self.values.get(key))) > READ_LIMIT:
+            return {"type": "error", "code": 14, "text": "too large to return"}
         if kind == "read":
             return {"value": self.values.get(key)}
         if kind == "poll":
