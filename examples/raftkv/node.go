@@ -72,8 +72,12 @@ func runNode(id int, dir string, ports []string) {
 
 func (n *node) recover() {
 	b, err := os.ReadFile(n.file)
-	if err != nil {
+	if os.IsNotExist(err) {
 		return
+	}
+	if err != nil { // a node that started empty would forget its vote and its log
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(1)
 	}
 	if err := json.Unmarshal(b, &n.stable); err != nil {
 		sim.Fail("the state of a node cannot be read: " + err.Error())
