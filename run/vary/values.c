@@ -47,7 +47,8 @@ json_t *values_of_doses(const struct run_config *cfg)
 		const char *value = env_get((char *const *)cfg->env_options, names[i]);
 
 		/* A variable of -vary is handled like any other of those. A store idles only after a fill. */
-		if (!value || !strcmp(value, "0") || (cfg->scenario && json_object_get(cfg->scenario->vary, names[i])) ||
+		if (!value || !strcmp(value, "0") ||
+		    (cfg->scenario && json_object_get(cfg->scenario->vary, names[i])) ||
 		    (!strcmp(names[i], AGE_VARIABLE) && !json_object_get(doses, FILL_VARIABLE)))
 			continue;
 		doses = doses ?: json_object();
