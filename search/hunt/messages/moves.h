@@ -23,6 +23,7 @@ struct mover {
 		int64_t outage_ns,
 			endured_ns;     /* if the test gave up: the next outage, and for how long it had waited */
 		bool has_not_recovered; /* from the loss of its unsynced data */
+		unsigned empty_losses;  /* its power losses that were repeated, because nothing was unsynced */
 	} toured[OBSERVED_NODES_MAX];
 };
 

@@ -183,12 +183,32 @@ struct fault_spec tour_fault(struct mover *mv, const struct message_class *cls, 
 	return fault;
 }
 
+/*
+ * Moves the cell of a power loss that has found nothing unsynced to the next write of its class. A dependency that
+ * syncs periodically may just have done so, as Redis does at the first write after a pause.
+ */
+static void repeat_empty_loss(struct toured_node *node, struct message_class *cls)
+{
+	constexpr unsigned REPEATS_MAX = 2;
+
+	for (size_t i = 1; i < cls->nmessages && node->empty_losses < REPEATS_MAX; i++)
+		if (cls->messages[i - 1] == cls->takes_effect && end_of_reply(cls, cls->messages[i])) {
+			node->empty_losses++;
+			cls->takes_effect = cls->messages[i];
+			cls->tries[MOVE_LOSE_DATA] = 0;
+			return;
+		}
+}
+
 void tour_learn(struct mover *mv, struct message_class *cls, const struct plan_entry *fault,
 		const struct run_result *res)
 {
 	struct toured_node *node = &mv->toured[cls->messages[0]->place.to];
 	const int64_t endured_ns = res->virtual_ns - plan_fired_at(fault);
 
+	if (plan_fired_at(fault) >= 0 && res->cls == CLASS_PASS && fault->spec.may_exhaust_client == EXHAUSTS_BY_LOSS &&
+	    !fault->outcome.effect[EFFECT_OPERATIONS_LOST])
+		repeat_empty_loss(node, cls);
 	if (plan_fired_at(fault) < 0 || res->cls != CLASS_INCONCLUSIVE || res->too_costly)
 		return;
 	node->has_not_recovered |= fault->spec.may_exhaust_client == EXHAUSTS_BY_LOSS;

@@ -15,7 +15,10 @@ enum { PORT = 7100, TEXT = 256, TIMEOUT_MS = 2000 };
 
 static struct sockaddr_in address;
 
-/* The file `charged` is its ledger. GET /NAME says whether such a file exists; a receipt is an error until then. */
+/*
+ * The file `charged` is its ledger. GET /NAME says whether such a file exists; a receipt is an error until then. With
+ * SYNC_FIRST, it syncs the first charge, and a later one creates the file `again`.
+ */
 static void answer(int fd)
 {
 	char request[TEXT] = "", name[TEXT] = "charged";
@@ -28,8 +31,13 @@ static void answer(int fd)
 		dprintf(fd, "HTTP/1.1 500 Error\r\nContent-Length: 4\r\n\r\n%4d", id++);
 		return;
 	}
-	if (sscanf(request, "GET /%200s", name) != 1)
-		close(creat(name, 0644));
+	if (sscanf(request, "GET /%200s", name) != 1) {
+		const bool is_first = access(name, F_OK);
+
+		close(creat(is_first || !getenv("SYNC_FIRST") ? name : "again", 0644));
+		if (is_first && getenv("SYNC_FIRST"))
+			sync();
+	}
 	dprintf(fd, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n%d\n", !access(name, F_OK));
 }
 

@@ -60,6 +60,8 @@ lost_data() {
 	rm -rf .simrun
 	exits 1 'a dependency loses what it has not synced' "${hunt[@]}" "${only[@]}" -until-fail sh -c "$(service sync "$test")"
 	says 'the find names the write' 'acknowledged .{1,2}POST /charges' "$work/finds.json"
+	exits 1 'the tour repeats a loss that has followed a sync' "${hunt[@]}" -runs 10 -until-fail -shrink 0 -env SYNC_FIRST=1 \
+		sh -c "$(service : './till 999; ./till 999; simrun quiet 1h; ./till 9 "GET /again"')"
 	succeeds 'not with -faults -power' "${hunt[@]}" -faults -power -runs 10 sh -c "$(service sync "$test")"
 	succeeds 'one that never syncs is skipped' "${hunt[@]}" -runs 10 sh -c "$(service : "$test")"
 	says 'which the pass says' 'not tested: the loss of unsynced data in `db` .it did not sync.* -faults \+power:node=db'
