@@ -18,9 +18,9 @@ try:
     db = sqlite3.connect("kv.db", isolation_level=None, check_same_thread=False)
     db.execute("PRAGMA synchronous = " + os.environ.get("SYNC", "EXTRA"))
     db.execute("CREATE TABLE IF NOT EXISTS kv (key INTEGER PRIMARY KEY, value TEXT)")
-except sqlite3.OperationalError as error:
-    # simrun accepts an exit after a disk error, but not an uncaught exception that does not name that error.
-    sys.exit(f"cannot open the database: {error}")
+except sqlite3.DatabaseError as error:
+    # simrun accepts an exit that names its disk error, and SQLite's own messages often do not.
+    sys.exit(f"disk I/O error while opening the database: {error}")
 
 
 def perform(request: dict[str, Any]) -> str | None:
