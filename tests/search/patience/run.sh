@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A hunt that is limited by time goes on searching while an endless run waits for its full wall-clock limit.
-# The test takes that limit, which is half a minute, and the endless run must get at least a fifth of a CPU.
+# The test takes that limit of half a minute up to three times, and the endless run must get at least a fifth of a CPU.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -11,7 +11,7 @@ cat >spin.sh <<'END'
 SIMRUN_NODE=db sh -c '[ ! -e started ] || exec dd if=/dev/zero of=/dev/null bs=64M; : >started; exec sleep 9' &
 sleep 2
 END
-exits 124 'every run with a restart is endless' simrun hunt -j 1 -seed 1 -max-stall 0 -for 15s -json runs.json \
+exits 124 'every run with a restart is endless' simrun hunt -j 1 -seed 1 -max-stall 0 -for 10m -runs 3 -json runs.json \
 	-fault crash:node=db,at=1s,downtime=1ms sh spin.sh
 equal 'the first waits while the search goes on, and is not lost' \
 	"$(jq -sc 'map(select(.class == "timeout").run) | [first > 2, min]' runs.json)" '[true,2]'
