@@ -56,6 +56,14 @@ bool callset_empty(const struct callset *s)
 	return true;
 }
 
+bool callsets_overlap(const struct callset *a, const struct callset *b)
+{
+	for (unsigned i = 0; i < FAULT_CALL_WORDS; i++)
+		if (a->bits[i] & b->bits[i])
+			return true;
+	return false;
+}
+
 static bool has_kind(const struct sysrow *r, enum sysarg_kind want)
 {
 	const char *spec = r->args;

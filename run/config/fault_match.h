@@ -25,6 +25,8 @@ static inline void callset_add(struct callset *s, long nr)
 	s->bits[nr / 64] |= 1ull << (nr % 64);
 }
 bool callset_empty(const struct callset *s);
+/* Returns whether some syscall is in both sets. */
+bool callsets_overlap(const struct callset *a, const struct callset *b);
 
 /* "openat", "fsync+fdatasync", "%net", "%file+close". 0, or -1 with what is wrong. */
 int callset_parse(const char *text, struct callset *out, struct err *e);

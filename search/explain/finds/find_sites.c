@@ -225,16 +225,13 @@ static bool is_disk_error(const struct plan_entry *entry)
 static bool may_share_call(const struct plan_entry *a, const struct plan_entry *b)
 {
 	struct callset x, y;
-	bool shares = false;
 
 	if (a->spec.path && b->spec.path && !is_same_site(site_of(a), site_of(b)))
 		return false;
 	if (callset_parse(a->spec.calls ?: a->spec.kind->calls, &x, &(struct err){}) < 0 ||
 	    callset_parse(b->spec.calls ?: b->spec.kind->calls, &y, &(struct err){}) < 0)
 		return true;
-	for (unsigned i = 0; i < FAULT_CALL_WORDS; i++)
-		shares |= (x.bits[i] & y.bits[i]) != 0;
-	return shares;
+	return callsets_overlap(&x, &y);
 }
 
 bool sites_lack_disk_error(const struct plan *needed, const struct plan *plan)

@@ -37,7 +37,6 @@ static bool fails_any_call(const struct draft *d, unsigned kind, unsigned node)
 static bool can_fail(const struct draft *d, unsigned kind, const struct event_class *cls)
 {
 	struct callset own, call;
-	bool is_own = false;
 
 	if (cls->kind > EVENT_SYNC || !*cls->text || !cls->sampled)
 		return false;
@@ -45,9 +44,7 @@ static bool can_fail(const struct draft *d, unsigned kind, const struct event_cl
 		return cls->kind == EVENT_FILE;
 	ENSURE(!callset_parse(fault_kinds[kind].calls, &own, &(struct err){0}));
 	ENSURE(!callset_parse(cls->call, &call, &(struct err){0}));
-	for (unsigned i = 0; i < FAULT_CALL_WORDS; i++)
-		is_own |= (own.bits[i] & call.bits[i]) != 0;
-	return is_own;
+	return callsets_overlap(&own, &call);
 }
 
 static bool is_free_to_aim(const struct draft *d, unsigned kind)

@@ -77,7 +77,7 @@ struct message_class {
 	size_t nmessages;
 	const struct sent_message *pinned; /* the message at which a retest tries other faults; or NULL */
 	/* The messages at which the tour aims, or NULL. Outside a transaction, they are the same. */
-	const struct sent_message *takes_effect; /* the first that is a commit, or needs none */
+	const struct sent_message *takes_effect; /* one that is a commit or needs none; at first the earliest */
 	const struct sent_message *last_write;   /* the first that is the last write of its transaction */
 	bool is_answered;
 	int64_t timeout_ns;    /* the time after which the sender gave up on a reply; 0: unknown */

@@ -206,10 +206,12 @@ void tour_learn(struct mover *mv, struct message_class *cls, const struct plan_e
 	struct toured_node *node = &mv->toured[cls->messages[0]->place.to];
 	const int64_t endured_ns = res->virtual_ns - plan_fired_at(fault);
 
-	if (plan_fired_at(fault) >= 0 && res->cls == CLASS_PASS && fault->spec.may_exhaust_client == EXHAUSTS_BY_LOSS &&
+	if (plan_fired_at(fault) < 0)
+		return;
+	if (res->cls == CLASS_PASS && fault->spec.may_exhaust_client == EXHAUSTS_BY_LOSS &&
 	    !fault->outcome.effect[EFFECT_OPERATIONS_LOST])
 		repeat_empty_loss(node, cls);
-	if (plan_fired_at(fault) < 0 || res->cls != CLASS_INCONCLUSIVE || res->too_costly)
+	if (res->cls != CLASS_INCONCLUSIVE || res->too_costly)
 		return;
 	node->has_not_recovered |= fault->spec.may_exhaust_client == EXHAUSTS_BY_LOSS;
 	if (fault->spec.may_exhaust_client != EXHAUSTS_IN_TOUR || !res->out_of_retries)

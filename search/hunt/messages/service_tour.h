@@ -20,7 +20,11 @@ bool tour_allows(const struct mover *mv, const struct message_class *cls, enum m
 /* Returns the fault of such a move at the request `m`. */
 struct fault_spec tour_fault(struct mover *mv, const struct message_class *cls, const struct sent_message *m,
 			     enum move move);
-/* Adapts the later cells if `fault`, the move at this class, has left the test without a verdict or lost no data. */
+/*
+ * Adapts the tour to the result of a run with `fault`, which was aimed at a request of the class `cls`. It repeats a
+ * power loss that has discarded nothing, shortens an outage in which the test has given up, and gives no further power
+ * loss to a dependency that has not recovered from one.
+ */
 void tour_learn(struct mover *mv, struct message_class *cls, const struct plan_entry *fault,
 		const struct run_result *res);
 /* Adds to the summary the outages and losses that the test has not allowed. */
