@@ -400,6 +400,12 @@ class Progress:
                     self.cost.find, self.cost.found, self.cost.runs = folder, True, run["run"]
                     return
 
+    def check_start(self) -> None:
+        """Raises CannotMeasure if a hunt has ended at its first run, which says nothing about its search."""
+        cost = self.cost
+        if cost.runs == 1 and not (cost.passes or cost.symptom_runs):
+            raise CannotMeasure(f"{self.bug.name}: the run without faults does not pass\n{cost.report}")
+
     def check_report(self) -> None:
         """The summary is a second witness, in case a binary stores its runs in another way."""
         if not self.cost.runs:
@@ -483,4 +489,6 @@ def search_once(
     if not has_reported:  # its finds would be missing
         raise CannotMeasure(f"{bug.name}: simrun did not end within {STOP_SECONDS} s of SIGINT\n{cost.report}")
     progress.check_report()
+    if has_ended and options[0] == "hunt" and not is_control:
+        progress.check_start()
     return cost

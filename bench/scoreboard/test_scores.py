@@ -154,6 +154,21 @@ def finds(work):
     yield "a resumed shrink counts at its end", progress.cost.shrunk_at, {".simrun/r": 9, ".simrun/r.2": 0}
 
 
+def first_runs(work):
+    def is_measured(**run):
+        progress = Progress(Bug("bug", Cause("lost"), work, []), explained=False)
+        progress.add({"run": 1, "class": "exit", "message": ""} | run)
+        try:
+            progress.check_start()
+        except CannotMeasure:
+            return False
+        return True
+
+    yield "a hunt whose first run fails is no miss", is_measured(verdict="fail", message="no such class"), False
+    yield "unless that run has the symptom", is_measured(verdict="fail", message="lost"), True
+    yield "a passing first run counts", is_measured(verdict="pass"), True
+
+
 def controls(work):
     progress = Progress(Bug("control", Cause(""), work, []), explained=False)
     failed = {"run": 2, "verdict": "fail", "class": "exit", "message": "refused"}
@@ -285,7 +300,7 @@ def disks():
 
 with tempfile.TemporaryDirectory() as directory:
     tests = [*arithmetic(), *intervals(), *parts(), *causes(), *finds(Path(directory)), *libraries(), *board()]
-    tests += [*controls(Path(directory)), *page(), *later_bugs(), *prices(), *disks()]
+    tests += [*first_runs(Path(directory)), *controls(Path(directory)), *page(), *later_bugs(), *prices(), *disks()]
 for number, (title, got, expected) in enumerate(tests, 1):
     print(f"ok {number} - {title}" if got == expected else f"not ok {number} - {title}\n# {got}, not {expected}")
 print(f"1..{len(tests)}")
