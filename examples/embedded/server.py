@@ -13,6 +13,8 @@ STATEMENTS = {
     "write": "INSERT OR REPLACE INTO kv VALUES (:key, :value)",
     "delete": "DELETE FROM kv WHERE key = :key",
 }
+# SQLite reports a failed read as corruption. Real corruption still fails the test, because the restart meets it again.
+STORAGE_ERRORS = ("SQLITE_IOERR", "SQLITE_FULL", "SQLITE_CANTOPEN", "SQLITE_READONLY", "SQLITE_CORRUPT")
 lock = threading.Lock()
 try:
     db = sqlite3.connect("kv.db", isolation_level=None, check_same_thread=False)
@@ -20,6 +22,8 @@ try:
     db.execute("CREATE TABLE IF NOT EXISTS kv (key INTEGER PRIMARY KEY, value TEXT)")
 except sqlite3.DatabaseError as error:
     # simrun accepts an exit that names its disk error, and SQLite's own messages often do not.
+    if not getattr(error, "sqlite_errorname", "").startswith(STORAGE_ERRORS):
+        raise
     sys.exit(f"disk I/O error while opening the database: {error}")
 
 
