@@ -15,6 +15,7 @@ void reporter_complete_tally(const struct reporter *r, struct tally *tally)
 {
 	if (!tally->partial)
 		value_counts_gaps(&r->values, &tally->gaps);
+	/* Values of -vary that work with some seeds are not invalid, so their failed set-up may show a bug. */
 	if (value_counts_doubt(&r->values))
 		tally_doubt(tally, "a set-up failed in only some of the runs with the same values");
 	tally->unreached = r->style == REPORT_SWEEP || r->style == REPORT_HUNT ? coverage_missing(&r->coverage) : 0;

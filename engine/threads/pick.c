@@ -7,7 +7,10 @@
 #define US INT64_C(1000)
 #define MS (1000 * US)
 
-/* No thread is held for longer than this in total, or even tests with generous timeouts would fail. */
+/*
+ * No thread is held for longer than this in total, or even tests with generous timeouts would fail. A test with a
+ * shorter timeout can fail under ordinary switches, and may then be reported as a race and not as needing a stall.
+ */
 #define DELAY_MAX_NS (100 * MS)
 
 enum {

@@ -211,7 +211,8 @@ static struct find *find_accepting_pin(const struct exam *x, size_t group)
 /*
  * Returns whether the find should not fail the command, because it needs a date at which something has expired, or a
  * stall beyond -max-stall. Shrinking may have ended before it tried a stall as short as -max-stall, so one more run
- * tries that, and lowers the find's stall if it fails.
+ * tries that, and lowers the find's stall if it fails. Only a shrink can show an expiry, so with -shrink 0 such a
+ * failure does fail the command.
  */
 static bool tolerate(const struct exam *x, struct find *find)
 {

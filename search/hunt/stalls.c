@@ -1,6 +1,8 @@
 /*
  * The generator for tests that fail on a slow machine. It repeats the first run, and stalls a thread, a process or the
  * disk for longer than a timed wait of that run. Beside faults, it stalls a thread at such a wait or in a recovery.
+ *
+ * A thread's stall begins before one of its time slices, so it cannot separate two clock reads within one slice.
  */
 #include "search/hunt/generator.h"
 

@@ -1,4 +1,7 @@
-/* Notes the time zones that guests use: those in TZ, and those whose files they read. */
+/*
+ * Notes the time zones that guests use: those in TZ, and those whose files they read from a directory named zoneinfo.
+ * That misses a zone from /etc/localtime, and one from the built-in data of Java or Node.js.
+ */
 #include "base/mem.h"
 #include "kernel/abi/syscalls.h"
 #include "tracer/core/sim.h"

@@ -9,6 +9,10 @@
 
 enum { USUAL_FACTOR = 20, LEAST_CALLS = 200000, LISTED_MAX = 10 };
 
+/*
+ * The limit counts only syscalls. A thread that computes while it waits for a delayed thread makes few of those, so its
+ * run is never costly, and can reach -timeout. A lower -max-stall avoids that.
+ */
 void costly_limit(const struct costly *c, const struct run_options *o, struct trial *t)
 {
 	const struct recipe *recipe = t->user;

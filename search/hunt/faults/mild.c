@@ -40,6 +40,7 @@ static uint64_t nodes_with_timers(const struct hunt_context *h, const struct rec
 	return nodes;
 }
 
+/* Makes the timers of some nodes fire late, by up to -max-stall or the limit of -faults mild, whichever is less. */
 static void draft_late_timers(struct draft *d)
 {
 	const struct observed_summary *run = &d->profile->seen.run;

@@ -203,6 +203,10 @@ bool profile_options_allow(const struct fault_config *options, unsigned kind)
 	return profile_kind_weight(options, kind) > 0 || allows_for_stores(options, kind);
 }
 
+/*
+ * Makes each node that syncs files, and that the test checks after the faults, a target of this kind of disk error.
+ * This applies only to the default faults. A kind that -faults names also hits the nodes that do not sync.
+ */
 static void find_store_targets(struct profile *p, unsigned kind)
 {
 	const kind_set needed = kind_bit(kind) | kind_bit(kind_named("crash")) | kind_bit(kind_named("power"));

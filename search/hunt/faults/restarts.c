@@ -293,8 +293,8 @@ static bool add_restarts_at_changes(struct draft *d)
 }
 
 /*
- * Adds a graceful stop of the node at `when`, and a power loss during that shutdown or at its end. The first run has no
- * shutdown to aim at, so the power fails at a random change of files.
+ * Adds a graceful stop of the node at `when`, and a power loss during that shutdown or at its end, which tests the
+ * shutdown's syncs. The first run has no shutdown to aim at, so the power fails at a random change of files.
  */
 static void add_shutdown(struct draft *d, unsigned node, struct trigger when)
 {

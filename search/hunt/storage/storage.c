@@ -233,7 +233,8 @@ static unsigned work(void *self, const struct recipe *t)
 
 /*
  * Returns the set of the node and its replicas if they can have a handover, and otherwise 0. That takes three or more
- * nodes that sync files and may be partitioned. It does not check the option max_down.
+ * nodes that sync files and may be partitioned. A handover chooses its own partitions, so -faults may give no setting
+ * for them except their length. The function does not check the option max_down.
  */
 static uint64_t handover_members(const struct profile *p, const struct fault_config *options, unsigned node)
 {

@@ -225,6 +225,10 @@ static uint64_t count_fault_kinds(const struct aged *a)
 	return kinds;
 }
 
+/*
+ * Returns whether a probe of this cost may begin. It must fit into its share of -for. If it does not fit into its share
+ * of -runs, it waits until the hunt has had no new find for a while. A test with its own client always waits.
+ */
 static bool is_probe_due(const struct aged *a, uint64_t cost_us)
 {
 	const uint64_t wanted_runs = MIN(QUIET_RUNS_PER_KIND * count_fault_kinds(a), (uint64_t)MOST_QUIET_RUNS);
@@ -460,7 +464,10 @@ static void learn_connections(struct aged *a, struct aged_step *step, const stru
 	}
 }
 
-/* Returns whether the store has refused the probe. It then opens one with half the values' size, or half the fill. */
+/*
+ * Returns whether the store has refused the probe. It then opens one with half the values' size, or with half of the
+ * writes that the store has accepted. The fill is halved only once, and no aged search follows that.
+ */
 static bool halve_refused_probe(struct aged *a, const struct aged_step *step, const struct run_result *res)
 {
 	const struct fill_progress *fill = &res->workload.fill;

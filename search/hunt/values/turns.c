@@ -311,8 +311,8 @@ static size_t note_behaviours(struct turns *all, const struct combination *c, co
 }
 
 /*
- * Adds the source lines that this run was the first to reach to the summary's counts for its values of -vary. A line is
- * marked only once in a hunt, so later runs that reach it are not known.
+ * Adds the source lines that this run was the first to reach to the summary's count for each of its unusual values of
+ * -vary. A line is marked only once in a hunt, so later runs that reach it are not known.
  */
 static void note_lines(struct turns *all, const struct trial *t)
 {
