@@ -47,8 +47,9 @@ static const struct option own_options[] = {
 	{"known", "DIR", 0, "accept the finds whose pin files are here: avoid them,\nand do not fail for them",
 	 NAME_IN(struct hunt_options, known, "a directory name")},
 	{"shrink", "N", 0,
-	 "the most runs for making each find smaller; default 40, or 120\n"
-	 "for a long chain of faults; naming and proving its cause take\n"
+	 "the most runs for making one failed run smaller; default 40,\n"
+	 "or 120 for a long chain of faults; each step that names its\n"
+	 "cause may take as many again, and verifying a fix takes\n"
 	 "further runs; 0 keeps finds as they are",
 	 NUMBER_IN(struct hunt_options, shrink_runs, 0, UINT64_MAX),
 	 .given = offsetof(struct hunt_options, shrink_given)},
@@ -74,7 +75,7 @@ static const struct option own_options[] = {
 	{"preempt", .help = "preempt threads in every run; default: in some runs"},
 	{"disk", .help = "the nodes' file system; default: ext4, xfs and btrfs in turn;\n"
 			 "posix guarantees less than any of them"},
-	{"ticks", .help = "let a millisecond pass before some clock reads and I/O;\n"
+	{"ticks", .help = "let a millisecond elapse before some clock reads and I/O;\n"
 			  "seconds steps the wall clock instead; default: in some runs"},
 	{"cpus", .help = "the number of CPUs that guests see; default 2, varied in some runs"},
 	{"syscall-cost", .help = "the virtual time that a syscall takes;\ndefault 1us, varied in some runs"},

@@ -160,7 +160,7 @@ static const struct option options[] = {
 	{"private", NULL, 0, "keep the secrets, private files and files of credentials",
 	 FLAG_IN(struct pack_options, is_private)},
 	{"include", "PATH", 0, "with -public, keep this file or directory whatever its origin", .set = add_included},
-	{"env", "NAME", 0, "keep this secret or passed variable; it is harmless", .set = add_harmless},
+	{"env", "NAME", 0, "keep this secret or variable of -env; it is harmless", .set = add_harmless},
 	{"mask", "DIR", 0,
 	 "write no archive; overwrite the secrets of RUN and of your\nenvironment in the reports below DIR",
 	 NAME_IN(struct pack_options, mask, "a directory")},

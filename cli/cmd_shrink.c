@@ -9,7 +9,9 @@ int cmd_shrink(int argc, char **argv)
 {
 	static const struct option own[] = {
 		{"runs", "N", 0,
-		 "the most runs for making the run smaller; naming and\nproving its cause take further runs",
+		 "the most runs for making the run smaller; each step that\n"
+		 "names its cause may take as many again, and verifying a\n"
+		 "fix takes further runs",
 		 NUMBER_IN(struct run_options, max_runs, 1, UINT64_MAX)},
 		{"for", .help = "after this wall-clock time, make only the runs that\nname the cause"},
 		OPTIONS_END,

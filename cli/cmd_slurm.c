@@ -20,7 +20,7 @@ static int set_sbatch(void *to, const char *value, struct err *e)
 
 static const struct option options[] = {
 	{"shards", "N", 0, "the number of tasks in the job array", .set = launch_set_shards},
-	{"sbatch", "OPTION", 0, "pass an option to sbatch, as in -sbatch --time=30;\nmay be repeated",
+	{"sbatch", "OPTION", 0, "give an option to sbatch, as in -sbatch --time=30;\nmay be repeated",
 	 .set = set_sbatch},
 	{"detach", NULL, 0, "only submit the job; simrun merge reports on it later",
 	 FLAG_IN(struct submission, detach)},

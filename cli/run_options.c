@@ -350,11 +350,11 @@ static const struct option options[] = {
 	{"sandbox", SANDBOX_WORDS, FOR_ALL, SANDBOX_HELP, .set = sandbox_option},
 	{"hide", "PATH", FOR_NEW | OPTION_REPRO,
 	 "hide this host file or directory from guests, for example\none that changes during runs", .set = set_hide},
-	{"env", "K[=V]", FOR_NEW | FOR_RETEST | OPTION_REPRO, "pass a variable to the guests, with its current value or V",
+	{"env", "K[=V]", FOR_NEW | FOR_RETEST | OPTION_REPRO, "give a variable to the guests, with its current value or V",
 	 .set = set_env},
 	{"vary", "NAME=A,B,C", FOR_RUN | FOR_HUNT | OPTION_REPRO,
 	 "try these values of a variable; A is the usual one", .set = set_vary},
-	{"env-all", NULL, FOR_NEW | OPTION_REPRO, "pass the whole environment to the guests; run.json records it",
+	{"env-all", NULL, FOR_NEW | OPTION_REPRO, "give the whole environment to the guests; run.json records it",
 	 FLAG_IN(OPTS, cfg.env_all)},
 
 	{.group = GROUP_OUTPUT},

@@ -266,7 +266,7 @@ const struct config_row config_table[] = {
 	{"usual_epoch_s", ROW_AFTER_LOADING, .option = {NUMBER_IN(CFG, usual_epoch_s, 0, EPOCH_LATEST_FILE)}},
 	{"ticks", ROW_AFTER_LOADING,
 	 .option = {"ticks", "off|on|seconds", FOR_NEW,
-		    "let a millisecond pass before some clock reads and I/O;\nseconds steps the wall clock instead; default off",
+		    "let a millisecond elapse before some clock reads and I/O;\nseconds steps the wall clock instead; default off",
 		    CHOICE_IN(CFG, ticks, "value", "off|on|seconds"), .group = GROUP_MACHINE}},
 	{"first_tick", 0,
 	 .option = {"first-tick", "ID", FOR_NEW, "omit the ticks before this one",
