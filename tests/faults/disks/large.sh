@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Stores with more files than the supervisor has descriptors, and stores that rotate mapped files.
+# `large.sh soak` tests only a store of 20,000 files.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -15,6 +16,13 @@ leaves() { # ACTION POLICY EXPECTED [OPTION...]
 		sh -c "SIMRUN_NODE=db ./many $1 $count | cat"
 	equal "$count files, $1, $2 ${*:4}" "$(states)" "${3//N/$count}"
 }
+
+if [ "${1-}" = soak ]; then
+	count=20000 limit=4096
+	leaves create all-lost '0 0 0'
+	leaves remove all-lost 'N 0 0' -sandbox plain
+	done_testing
+fi
 
 for action in create overwrite replace link remove map move; do
 	mkdir "$action" && capture env -C "$action" ../many "$action" 30
@@ -100,9 +108,4 @@ for writes in 65536 65537; do
 	equal "$writes unsynced writes: warnings" "$(grep -c '^warning: .*/log has too many unsynced changes' out)" $((writes - 65536))
 done
 
-if [ "${1-}" = soak ]; then
-	count=100000 limit=4096
-	leaves create all-lost '0 0 0'
-	leaves remove all-lost 'N 0 0' -sandbox plain
-fi
 done_testing

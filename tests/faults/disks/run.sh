@@ -50,10 +50,8 @@ done < <(grep -v '^#' "$top/tests/faults/disks/rows.tsv")
 all=$(run/rows)
 names=$(grep -v '^fail_' <<<"$all")
 systems=(posix ext4 xfs btrfs)
-# Each policy that draws on one file system; ALL=1: on all.
+# Each random policy is tested on one file system.
 declare -A drawn=([posix]=posix-random [ext4]=ext4-ordered [xfs]=adversary [btrfs]=prefix)
-policies=${drawn[*]}
-[ -z "${ALL:-}" ] || for fs in "${systems[@]}"; do drawn[$fs]=$policies; done
 rows=$names
 rows seen ''
 rows crash crash:

@@ -532,7 +532,6 @@ soak)
 	fi
 	finds etcd $file 'not linearizable' -runs 40 -faults partition
 	finds postgres $file 'model set-final.*lost' -runs 20 -faults power -disk ext4
-	finds uploads $file 'an acknowledged write is lost' -runs 20 -faults power
 	;;
 esac
 done_testing

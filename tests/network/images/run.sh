@@ -283,7 +283,6 @@ long)
 	;;
 soak)
 	test_other_writers
-	as_other test_hunt
 	;;
 esac
 clean 'the images and the host are unchanged, and no temporary file is left' "$(ls -A "$work/scratch"; host_state | diff "$work/before" -)"

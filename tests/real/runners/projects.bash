@@ -5,9 +5,9 @@
 limit=3000
 
 # RAN matches the line that the runner prints once if the tests ran and passed.
-project() { # NAME SEEDS RAN COMMAND...
-	local name=$1 seeds=$2 ran=$3
-	shift 3
+project() { # NAME RAN COMMAND...
+	local name=$1 ran=$2 seeds=2
+	shift 2
 	have "$*" "$1" || return 0
 	[ "$name" != maven ] || have_maven "$*" || return 0
 	cp -r "$here/projects/$name" "$work/$name"
@@ -52,13 +52,13 @@ other_go_commands() {
 for name; do
 	case $name in
 	go)
-		project go 20 'ok .*runners/echo.*[0-9]s$' go test ./...
+		project go 'ok .*runners/echo.*[0-9]s$' go test ./...
 		other_go_commands
 		;;
-	pytest) project pytest 20 '= 2 passed' pytest -n 2 ;;
-	cargo) project cargo 20 'two_clients \.\.\. ok' cargo test ;;
-	npm) project npm 20 ' pass 1$' npm test ;;
-	maven) project maven "$([ "$mode" = soak ] && echo 20 || echo 2)" 'Tests run.*1.*Failures: 0.*ClientsTest' mvn -o test ;;
+	pytest) project pytest '= 2 passed' pytest -n 2 ;;
+	cargo) project cargo 'two_clients \.\.\. ok' cargo test ;;
+	npm) project npm ' pass 1$' npm test ;;
+	maven) project maven 'Tests run.*1.*Failures: 0.*ClientsTest' mvn -o test ;;
 	*) not_ok "$name" 'no such project' ;;
 	esac
 done

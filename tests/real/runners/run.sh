@@ -3,8 +3,7 @@
 #
 #   run.sh                  environment defaults, ETXTBSY and the node rule
 #   run.sh names            the names of guessed nodes, and nodes that start nodes
-#   run.sh long [NAME...]   go, pytest, maven, cargo and npm: 20 seeds each, but 2 of maven
-#   run.sh soak [NAME...]   the same with 20 seeds of maven
+#   run.sh long [NAME...]   go, pytest, maven, cargo and npm: two seeds each, and a flaky test
 #   run.sh hunt [NAME...]   hunts from runners: marker (pytest's), pytest, go, cargo, ctest, node and action; also
 #                           surefire, nextest, actionlint
 set -u
@@ -45,7 +44,7 @@ names)
 	# shellcheck source=tests/real/runners/node_names.bash
 	. "$here/node_names.bash"
 	;;
-long | soak)
+long)
 	# shellcheck source=tests/real/runners/projects.bash
 	. "$here/projects.bash"
 	;;
@@ -70,7 +69,7 @@ hunt)
 	done
 	;;
 *)
-	echo "usage: $0 [long|soak|hunt [NAME...]]" >&2
+	echo "usage: $0 [long|hunt [NAME...]]" >&2
 	exit 2
 	;;
 esac

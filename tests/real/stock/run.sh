@@ -2,8 +2,8 @@
 # Stock programs and languages, each a file of tests/real/stock with what people do with it: passes natively, passes under simrun
 # for three seeds, run twice each and compared while every CPU is busy.
 #
-#     tests/real/stock/run.sh            all that make check has time for
-#     tests/real/stock/run.sh all        those marked "soak" too; quiet and under load, the same hashes and output (make soak)
+#     tests/real/stock/run.sh            those that are not marked "soak"
+#     tests/real/stock/run.sh all        those marked "soak" too; quiet and under load, the same hashes and output
 #     tests/real/stock/run.sh NAME...    these
 #     tests/real/stock/run.sh all NAME...    these as with all
 #

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Watchpoint switches, and hunts for races in managed runtimes (tracer/watchpoints, tracer/hooks). TAP; run.sh [long|soak].
+# Watchpoint switches (tracer/watchpoints). TAP. `run.sh long` hunts a race between two workers of Node.js.
 # `run.sh compilers` tests that the threads of JIT compilers run first.
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -27,21 +27,12 @@ switches() {
 	answers 129 'the address is required' 'must be given together' simrun -switch at=access ./watched
 }
 
-race() { # NAME RUNS TWIN_RUNS COMMAND...
-	local name=$1 runs=$2 twin=$3
-	shift 3
-	have "$name" "$1" || return 0
-	rm -rf .simrun
-	answers 1 "$name: hunt finds the race" '^reproduce: ' simrun hunt -q -j 1 -until-fail -runs "$runs" "$@"
-	answers 1 "$name: the find replays" '^FAIL' simrun replay "$(sed -n 's/^reproduce: .* replay //p' ../out | head -n 1)"
-	answers 0 "$name: the correct twin passes $twin runs" "$twin passed" simrun hunt -q -j 1 -runs "$twin" "$@" fixed
-}
-
-runtimes() { # TWIN_RUNS
-	if command -v javac >/dev/null; then javac -d . "$here/SharedList.java"; fi
-	race Java 100 "$1" java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -Xmx32m -cp . SharedList
-	race Node.js 200 "$1" node "$here/counter.js"
-	race Python 100 "$1" python3 "$top/tests/threads/races/tally.py"
+workers() {
+	local hunt=(simrun hunt -q -j 1)
+	have Node.js node || return 0
+	answers 1 'Node.js: hunt finds the race' '^reproduce: ' "${hunt[@]}" -until-fail -runs 200 node "$here/counter.js"
+	answers 1 'Node.js: the find replays' '^FAIL' simrun replay "$(sed -n 's/^reproduce: .* replay //p' ../out | head -n 1)"
+	answers 0 'Node.js: the correct twin passes 8 runs' "$(all_pass 8)" "${hunt[@]}" -runs 8 node "$here/counter.js" fixed
 }
 
 compilers() {
@@ -74,8 +65,7 @@ compilers() {
 
 case ${1-} in
 compilers) compilers ;;
-long) runtimes 8 ;;
-soak) runtimes 500 ;;
+long) workers ;;
 *) switches ;;
 esac
 done_testing

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
 # Races within one instruction: which instructions are split, when no write may be lost, and what the searches report.
-# run.sh: the mechanism and the searches. run.sh planted: a hunt for each program of ../races, at -O0 and -O2.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -81,26 +80,8 @@ searches() {
 	often_finds 'a hunt finds a race that a lost write would hide' -runs 50 ./stock
 }
 
-planted() {
-	local source name level compiler libraries
-	for source in "$top"/tests/threads/races/*.{c,cc}; do
-		name=$(basename "${source%.*}") compiler=gcc
-		[[ $source = *.c ]] || compiler=g++
-		libraries=$top/tests/threads/races/lib/$name.c
-		[ -f "$libraries" ] || libraries=
-		for level in -O0 -O2; do
-			"$compiler" $level -g -pthread -o "$name" "$source" ${libraries:+"$libraries"}
-			"$compiler" $level -g -pthread -DFIXED -o "$name-fixed" "$source" ${libraries:+"$libraries"}
-			answers 1 "$name $level is found" '^failure 1' simrun hunt -q -j 1 -until-fail -shrink 0 -runs 500 "./$name"
-			answers 0 "$name $level: the fixed form passes" "$(all_pass 30)" simrun hunt -q -j 1 -runs 30 "./$name-fixed"
-		done
-	done
-}
-
 if [ "$(uname -m)" != x86_64 ]; then
 	skip 'races within an instruction' 'they need x86-64'
-elif [ "${1-}" = planted ]; then
-	planted
 else
 	for name in instructions writers counter stock; do gcc -O2 -g -pthread -o "$name" "$here/$name.c" || exit 1; done
 	instructions

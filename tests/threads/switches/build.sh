@@ -4,10 +4,11 @@
 # shellcheck source=tests/threads/races/build.sh
 . tests/threads/races/build.sh
 
-# The sources of all programs with a bug. Those of tests/threads/switches/libraries need the Go module proxy.
+# Prints the sources of the programs with a bug. Those of tests/threads/switches/libraries need the Go module proxy.
+# bench/scoreboard/ hunts the other programs of tests/threads/races/.
 bug_sources() {
-	printf '%s\n' tests/threads/races/*.{c,cc,go} examples/flaky/{c/bank.c,go} tests/threads/switches/programs/*_*.{c,go} \
-		tests/threads/switches/programs/*.rs tests/threads/switches/libraries/* tests/threads/races/*.py examples/flaky/python/test_batch.py
+	printf '%s\n' tests/threads/races/shared_mapping.c examples/flaky/{c/bank.c,go} tests/threads/switches/programs/*_*.{c,go} \
+		tests/threads/switches/programs/*.rs tests/threads/switches/libraries/* examples/flaky/python/test_batch.py
 }
 
 bug_name() { # SOURCE

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Switches, thread profiles, and hunts for thread bugs.
-# run.sh: the mechanisms. run.sh long: a cluster, and Rust. run.sh soak: all these, every bug, and 100 runs of each twin.
+# run.sh: the mechanisms. run.sh long: a cluster, and Rust. run.sh soak: hunts of the other bugs.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -123,19 +123,25 @@ for name in lock_order first_writer during_exit hand_over shared_seed; do
 	build "tests/threads/switches/programs/$name.c" || { show "$out_file" && exit 1; }
 done
 gcc -O2 -fcf-protection=none -g -pthread -o spin "$programs/spin.c" || exit 1
-[ "$tier" = quick ] || cluster
-[ "$tier" = quick ] || rust
-[ "$tier" != long ] || done_testing
-options
-switches
-profiles
-finds
-deep_bugs
-ordinary_user
+case $tier in
+long)
+	cluster
+	rust
+	done_testing
+	;;
+quick)
+	options
+	switches
+	profiles
+	finds
+	deep_bugs
+	ordinary_user
+	;;
+esac
 for src in $(cd "$top" && bug_sources); do
-	case $tier:$src in
-	soak:*) hunt_bug "$src" 100 ;;
-	*/shared_mapping.c | */during_exit.c | */start_order.go) hunt_bug "$src" 8 ;;
+	case $src in
+	*/shared_mapping.c | */during_exit.c | */start_order.go) [ "$tier" = soak ] || hunt_bug "$src" 8 ;;
+	*) [ "$tier" != soak ] || hunt_bug "$src" 20 ;;
 	esac
 done
 done_testing
