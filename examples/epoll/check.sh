@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# For make soak.
-exec "$(dirname "$0")/../../tests/lib/example.sh" epoll 5 cc
+# The example passes natively and under simrun, and its runs are deterministic.
+exec "$(dirname "$0")/../../tests/lib/example.sh" epoll cc

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# For make check.
-exec "$(dirname "$0")/../../tests/lib/example.sh" java-nio 5 java javac
+# The example passes natively and under simrun, and its runs are deterministic.
+exec "$(dirname "$0")/../../tests/lib/example.sh" java-nio java javac

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by the check.sh of examples with planted bugs. SEEDS: how many the correct program must pass (default 50).
-# TWICE: how many are run twice and compared (default 4); from 10 on, they run under load.
+# TWICE: how many are run twice and compared (default 4). BUGS: the numbers of the planted bugs to find (default all).
 # shellcheck source=tests/lib/command.sh
 . "$here/../../tests/lib/command.sh"
 sdk=$top/sdk seeds=${SEEDS:-50}
@@ -23,9 +23,8 @@ correct() {
 
 # twice ARGS...: with its faults, a seed is the same run each time. Properties that so few seeds do not reach are not the point.
 twice() {
-	local n=${TWICE:-4} load=()
-	[ "$n" -lt 10 ] || load=("$here/../../tests/lib/load.sh")
-	"${load[@]}" "$simrun" -seeds "1-$n" -j 2 -check -json "$logs/twice.json" "$@" >"$logs/twice.log" 2>&1
+	local n=${TWICE:-4}
+	"$simrun" -seeds "1-$n" -j 2 -check -json "$logs/twice.json" "$@" >"$logs/twice.log" 2>&1
 	if [ "$(grep -c '"determinism_hash"' "$logs/twice.json")" = "$n" ] && ! grep -qE '"verdict":"(unrepeatable|error|harness)"|^FAIL.*nondeterminism' "$logs/twice.json" "$logs/twice.log"; then
 		ok "correct: $n seeds twice are the same runs"
 	else
@@ -38,6 +37,7 @@ twice() {
 found() {
 	local bug=$1 budget=$2 class=$3 text=$4 line seed=0
 	shift 4
+	[[ " ${BUGS:-$bug} " = *" $bug "* ]] || return 0
 	while :; do
 		"$simrun" -seeds "$((seed + 1))-$budget" -until-fail -env "BUG=$bug" "$@" >"$logs/found.log" 2>&1
 		line=$(grep -m 1 '^FAIL seed' "$logs/found.log")

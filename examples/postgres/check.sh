@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# For make check.
-exec "$(dirname "$0")/../../tests/lib/example.sh" postgres 5 psql setpriv
+# The example passes natively and under simrun, and its runs are deterministic.
+exec "$(dirname "$0")/../../tests/lib/example.sh" postgres psql setpriv

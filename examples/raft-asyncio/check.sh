@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# For make check.
-exec "$(dirname "$0")/../../tests/lib/example.sh" raft-asyncio 5 python3
+# The example passes natively and under simrun, and its runs are deterministic.
+exec "$(dirname "$0")/../../tests/lib/example.sh" raft-asyncio python3

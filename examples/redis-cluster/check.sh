@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# For make check.
-exec "$(dirname "$0")/../../tests/lib/example.sh" redis-cluster 5 redis-server redis-cli
+# The example passes natively and under simrun, and its runs are deterministic.
+exec "$(dirname "$0")/../../tests/lib/example.sh" redis-cluster redis-server redis-cli

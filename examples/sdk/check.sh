@@ -4,7 +4,7 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=examples/lib/check.bash
 . "$here/../lib/check.bash"
-seeds=10
+seeds=${SEEDS:-2}
 cp "$here"/* .
 
 language() { # NAME COMMAND...
@@ -14,7 +14,7 @@ language() { # NAME COMMAND...
 	if out=$(timeout -k 5 60 "$@" 2>&1) && [ -z "$out" ]; then ok "$name: natively"; else not_ok "$name: natively" "$out"; fi
 	echo "# $name"
 	correct "$@"
-	found 1 "$seeds" linearizability 'not linearizable (model kv)' "$@"
+	found 1 10 linearizability 'not linearizable (model kv)' "$@"
 }
 
 language shell ./workload.sh

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# For make check.
+# A power loss takes data, except with SAFE=1.
 exec "$(dirname "$0")/../../tests/lib/power_example.sh" sqlite-wal 40 'acknowledged and lost' '-faults power:rate=60/m' sqlite3

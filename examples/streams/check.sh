@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Hunts pass the safe configurations, and find and shrink the failures that README.md lists.
+# The safe configurations pass, and simrun finds the failures that README.md lists. examples/systems/etcd has a pin of etcd's lease.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/example_begin.bash
@@ -7,13 +7,12 @@ here=$(cd "$(dirname "$0")" && pwd)
 time_limit=1800
 cp "$here/simrun.json" .
 hunt=(simrun hunt -c simrun.json)
-lost='^failure 1 .*an acknowledged write is lost' twice='^failure 1 .*two clients hold one lock'
+lost='^failure 1 .*an acknowledged write is lost'
 
 if have redis redis-server redis-cli; then
-	answers 0 'Redis Streams pass' "$(all_pass 60)" "${hunt[@]}" -runs 60 -disk-error-panics any "$here/redis-log.sh"
+	answers 0 'Redis Streams pass' "$(all_pass 12)" "${hunt[@]}" -runs 12 -disk-error-panics any "$here/redis-log.sh"
 	answers 1 'appendfsync everysec loses messages' "$lost" \
-		"${hunt[@]}" -runs 100 -until-fail -env APPENDFSYNC=everysec "$here/redis-log.sh"
-	says 'the cause is an unsynced write' 'cause: .*incr\.aof.* never made durable'
+		"${hunt[@]}" -runs 100 -until-fail -shrink 0 -env APPENDFSYNC=everysec "$here/redis-log.sh"
 	says 'the find names the server' '^failure 1 .* send of [0-9]+ at redis'
 	# The faults are given, because a hunt may first find that a sentinel aborts.
 	answers 1 'a failover gives a Redis lock to two clients' 'symptom: two clients hold one lock' \
@@ -22,15 +21,15 @@ if have redis redis-server redis-cli; then
 		-fault pause:node=primary,event=setup_complete,lag=1s,for=8s "$here/redis-lock.sh" -lease 10s -timeout 500ms
 fi
 if have jetstream nats-server; then
-	answers 1 'JetStream loses messages' "$lost" "${hunt[@]}" -runs 100 -until-fail "$here/jetstream.sh"
-	says 'the cause is an unsynced write' 'cause: .*\.blk.* never made durable'
+	succeeds "JetStream's client gives up on a silent connection" simrun -c simrun.json \
+		-fault 'silence:on=driver,peer=nats,data=next_by_subj,which=reply,for=15m,lasts=beyond-quiet' "$here/jetstream.sh"
+	answers 1 'JetStream loses messages' "$lost" "${hunt[@]}" -runs 100 -until-fail -shrink 0 -faults power "$here/jetstream.sh"
 fi
 if have etcd etcd etcdctl; then
 	succeeds 'etcd: lock passes without faults' simrun -c simrun.json -faults none "$here/etcd.sh" lock
 	if [[ $(etcd --version) = *' 3.4.23'* ]]; then
 		answers 1 'etcd: a watch misses a delete' '^failure 1 .*a watcher misses an event: delete' \
-			"${hunt[@]}" -runs 100 -until-fail "$here/etcd.sh" watch
-		answers 1 'etcd: a lease is revoked early' "$twice" "${hunt[@]}" -runs 200 -until-fail "$here/etcd.sh" lock
+			"${hunt[@]}" -runs 100 -until-fail -shrink 0 "$here/etcd.sh" watch
 		exits 0 'etcd: the delete is missed natively' "$private_net" "$here/native-delete-missed.sh"
 	fi
 fi

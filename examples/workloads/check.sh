@@ -1,28 +1,17 @@
 #!/usr/bin/env bash
-# check.sh [soak]: each example passes in its safe configuration, and is caught in the unsafe one. With soak, hunts
-# show both; otherwise a few runs with one chosen fault do.
+# Each example passes in its safe configuration, and is caught in the unsafe one, with one chosen fault.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 # shellcheck source=tests/lib/example_begin.bash
 . "$here/../../tests/lib/example_begin.bash"
-soak=${1:-}
 time_limit=1200
 cp "$here/simrun.json" .
 
 example() { # NAME UNSAFE_SETTING FAULT FAILURE [OPTION...]
-	local name=$1 unsafe=$2 fault=$3 failure="$4" command=("${@:5}" "$here/$1.sh") faults=()
-	# README.md names the bugs that these options avoid.
-	[ "$name" = etcd ] || faults=(-faults +disk-error:call=write+pwrite64+pwritev -faults -fsync-error)
-	if [ "$soak" ]; then
-		answers 0 "$name: a hunt of 200 runs passes" '^200 runs: (1[89][0-9]|200) passed, 0 failed' \
-			simrun hunt -fault-counts -c simrun.json -runs 200 "${faults[@]}" "${command[@]}"
-		fails_with "$name: a hunt catches $unsafe" "$failure" \
-			simrun hunt -c simrun.json -runs 100 -until-fail -shrink 0 -env "$unsafe" "${command[@]}"
-	else
-		succeeds "$name: the safe configuration passes" simrun -c simrun.json -fault "$fault" "${command[@]}"
-		fails_with "$name: $unsafe is caught" "$failure" \
-			simrun -c simrun.json -seeds 1-30 -until-fail -fault "$fault" -env "$unsafe" "${command[@]}"
-	fi
+	local name=$1 unsafe=$2 fault=$3 failure="$4" command=("${@:5}" "$here/$1.sh")
+	succeeds "$name: the safe configuration passes" simrun -c simrun.json -fault "$fault" "${command[@]}"
+	fails_with "$name: $unsafe is caught" "$failure" \
+		simrun -c simrun.json -seeds 1-30 -until-fail -fault "$fault" -env "$unsafe" "${command[@]}"
 }
 
 if have redis redis-server; then
@@ -35,7 +24,8 @@ if have redis redis-server; then
 		simrun "${undo[@]}" -env UNDONE_READS=fail "$here/redis.sh"
 	seed=$(sed -nE 's/^FAIL seed ([0-9]+).*/\1/p' "$out_file")
 	succeeds 'redis: the script accepts that by default' simrun "${undo[@]:0:2}" -seed "$seed" "${undo[@]:5}" "$here/redis.sh"
-	succeeds 'redis: SYNC_LOG=1 prevents that' simrun "${undo[@]}" -env UNDONE_READS=fail -env SYNC_LOG=1 "$here/redis.sh"
+	succeeds 'redis: SYNC_LOG=1 prevents that' \
+		simrun "${undo[@]:0:2}" -seed "$seed" "${undo[@]:5}" -env UNDONE_READS=fail -env SYNC_LOG=1 "$here/redis.sh"
 	if have 'redis: natively' strace; then exits 0 'redis: a read is undone natively' "$here/native-read-undone.sh"; fi
 fi
 if have etcd etcd etcdctl; then

@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# For make check.
-exec "$(dirname "$0")/../../tests/lib/example.sh" zookeeper 5 java /usr/share/java/zookeeper.jar
+# The example passes natively and under simrun, and its runs are deterministic.
+exec "$(dirname "$0")/../../tests/lib/example.sh" zookeeper java /usr/share/java/zookeeper.jar

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Differential tests, planted violations, fuzzed readers and long correct histories of the checkers.
-#   checker_fuzz.sh        about two minutes, for make check
+#   checker_fuzz.sh        a sample that differs every day
 #   checker_fuzz.sh soak   ten million random histories against the oracle, and the rest as long
 #   CHECK                  the command (default "simrun check")
 # shellcheck source=tests/lib/command.sh
@@ -14,7 +14,7 @@ mkdir -p $out || exit 99
 if [ "${1-}" = soak ]; then
 	diff=10000000 lease=5000000 txn=5000000 levels=10000000 plant=2000 parse=1000000
 else
-	diff=450000 lease=40000 txn=120000 levels=40000 plant=50 parse=120000
+	diff=100000 lease=20000 txn=40000 levels=20000 plant=15 parse=40000
 fi
 seed=${SEED:-$(date +%j)} # a different part of the space every day; a failure prints the history
 

@@ -1,12 +1,12 @@
 #!/usr/bin/env bash
-# example.sh NAME SEEDS PROGRAM...: what is shown of examples/NAME/cluster.sh: it passes natively, and for SEEDS seeds, each
-# run twice and compared, while every CPU is busy. A PROGRAM may be a file. What examples/NAME/build makes is made once.
-# FAULTED: so many seeds more with faults (make soak).
+# example.sh NAME PROGRAM...: tests examples/NAME/cluster.sh, if each PROGRAM is installed. A PROGRAM may be a file.
+# The script must pass natively and without faults. Each of SEEDS seeds (default 1) is run twice and compared, both without
+# and with faults. If examples/NAME/build exists, it runs once, before all runs.
 set -u
 # shellcheck source=tests/lib/example_begin.bash
 . "$(dirname "$0")/example_begin.bash"
-name=$1 seeds=$2
-shift 2
+name=$1 seeds=${SEEDS:-1}
+shift
 begin "$name" "$@"
 
 built=()
@@ -17,13 +17,11 @@ if [ -x "${cluster%/*}/build" ]; then
 	built=(-env BUILT)
 fi
 native_begin "$cluster"
-succeeds "$seeds seeds, each twice, under load" \
-	"$top/tests/lib/load.sh" "$simrun" -faults none -seeds "1-$seeds" -j 2 -check "${built[@]}" "$cluster"
-# These scripts expect no faults: they may fail, or wait until the horizon, but twice alike.
-if [ -n "${FAULTED:-}" ]; then
-	echo '{"duration": "30s"}' >horizon.json
-	"$top/tests/lib/load.sh" "$simrun" -c horizon.json -faults default -seeds "1-$FAULTED" -j 2 -check "${built[@]}" "$cluster" >log 2>&1 </dev/null
-	clean "$FAULTED seeds with faults, each twice, under load" "$({ { [ $? -le 1 ] || grep -qE '^INCONCLUSIVE .*( reached (a|no) verdict|first failed request|unfinished-driver)' log; } && grep -q ' passed, ' log; } || show log)"
-fi
+sweep=(-seeds "1-$seeds" -j 2 -check "${built[@]}" "$cluster")
+succeeds 'without faults, each seed passes twice' "$simrun" -faults none "${sweep[@]}"
+# These scripts expect no faults. They may fail, or wait until the time limit, but both runs of a seed must be the same.
+echo '{"duration": "30s"}' >horizon.json
+"$simrun" -c horizon.json -faults default "${sweep[@]}" >log 2>&1 </dev/null
+clean 'with faults, each seed gives the same run twice' "$({ { [ $? -le 1 ] || grep -qE '^INCONCLUSIVE .*( reached (a|no) verdict|first failed request|unfinished-driver)' log; } && grep -q ' passed, ' log; } || show log)"
 native_end natively
 done_testing

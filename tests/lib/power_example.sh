@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # power_example.sh NAME BUDGET TEXT FAULTS PROGRAM...: what is shown of an examples/NAME/cluster.sh that is about losses of power:
-# it passes natively; with SAFE=1 it passes SEEDS seeds (default 4; make soak takes more) under FAULTS, words of simrun's command
+# it passes natively; with SAFE=1 it passes SEEDS seeds (default 4) under FAULTS, words of simrun's command
 # line; else one of BUDGET seeds fails and says TEXT, with the operations that were lost, and comes again with the same hash.
 # BUDGET 0: there is nothing to find, the example is a control alone. TWICE=1: each seed of the control is run twice and compared.
 set -u

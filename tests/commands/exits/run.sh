@@ -130,21 +130,21 @@ guesses() {
 	exits 1 'the crash of a guessed node fails' simrun -faults none -env CRASH=1 bash -c './shop serve 7000 & sleep 1; : </dev/tcp/127.0.0.1/7000; sleep 1'
 }
 
-# Calls a function with the command of each correct test in newcomers/.
-each_newcomer() { # FUNCTION
+# Runs each correct test of newcomers/.
+newcomers() {
 	local name
 
 	cp "$here"/newcomers/* .
-	for name in with_trap under_timeout expected_exit; do "$1" ./shop.sh "$name"; done
+	for name in with_trap under_timeout expected_exit; do with_a_seed ./shop.sh "$name"; done
 	if have pytest pytest; then
-		for name in fixture expected_exit start_order; do "$1" "${pytest[@]}" "test_shop.py::test_$name"; done
+		for name in fixture expected_exit start_order; do with_a_seed "${pytest[@]}" "test_shop.py::test_$name"; done
 	fi
 	if have go go; then
 		go test -c -o shop.test shop_test.go || exit 1
-		for name in Cleanup ExpectedExit Worker; do "$1" ./shop.test -test.run "Test$name"; done
+		for name in Cleanup ExpectedExit Worker; do with_a_seed ./shop.test -test.run "Test$name"; done
 	fi
 	if have node node; then
-		for name in expected_exit worker start_order; do "$1" node --test-name-pattern "$name" shop.test.mjs; done
+		for name in expected_exit worker start_order; do with_a_seed node --test-name-pattern "$name" shop.test.mjs; done
 	fi
 }
 
@@ -153,14 +153,21 @@ with_a_seed() { # COMMAND...
 	fails_with "and finds a crash: ${*: -2}" 'SIGSEGV' simrun -seed 1 -env CRASH=1 "$@"
 }
 
-with_searches() { # COMMAND...
-	succeeds "a sweep passes: ${*: -2}" simrun -seeds "1-${RUNS:-20}" "$@"
-	succeeds "a hunt passes: ${*: -2}" simrun hunt -runs "${RUNS:-40}" "$@"
-}
-
 pytest=(pytest -q -p no:cacheprovider)
-newcomers() { each_newcomer with_a_seed; }
-searches() { each_newcomer with_searches; }
+
+# Hunts one test of each language. Their nodes end in different ways.
+searches() {
+	local hunt=(simrun hunt -runs "${RUNS:-10}")
+
+	cp "$here"/newcomers/* .
+	succeeds 'a hunt passes: a node under timeout' "${hunt[@]}" ./shop.sh under_timeout
+	have pytest pytest && succeeds 'a hunt passes: a restart policy' "${hunt[@]}" "${pytest[@]}" test_shop.py::test_start_order
+	if have go go; then
+		go test -c -o shop.test shop_test.go || exit 1
+		succeeds 'a hunt passes: an expected exit' "${hunt[@]}" ./shop.test -test.run TestExpectedExit
+	fi
+	have node node && succeeds 'a hunt passes: a worker' "${hunt[@]}" node --test-name-pattern worker shop.test.mjs
+}
 
 [ $# -gt 0 ] || set -- signals checks records restarts helpers guesses newcomers
 for part; do "$part"; done

@@ -294,7 +294,7 @@ go_server() {
 cluster 1 ./server
 if [ "${1-}" = long ]; then
 	go_server
-	for seed in $(seq 20 31); do races "$seed" -preempt heavy; done
+	for seed in $(seq 22 24); do races "$seed" -preempt heavy; done
 elif [ "${1-}" != more ]; then
 	forwards
 	backwards

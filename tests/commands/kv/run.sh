@@ -77,7 +77,7 @@ part_hunts() {
 	answers 1 'a hunt finds the lost tombstone' "$deleted: key [0-9]+: delete" "${hunt[@]}" -until-fail -env BUG=tombstone ./test.sh kv
 	answers 1 'a hunt finds the torn value' "$damaged: key [0-9]+: write" "${hunt[@]}" -until-fail -env BUG=torn ./test.sh kv
 	holds 'the find has no whole value' "$(wc -L <"$out_file") < 1000"
-	succeeds 'the correct store passes' "${hunt[@]}" ./test.sh kv
+	succeeds 'the correct store passes' "${hunt[@]}" -runs 30 ./test.sh kv
 }
 
 part_c() {

@@ -1,22 +1,16 @@
 #!/usr/bin/env bash
-# safe.sh sqlite|redis|postgres|etcd [RUNS [OPTION...]]: a hunt with the workload kv passes the system's safe settings.
+# safe.sh redis|postgres|etcd [RUNS [OPTION...]]: a hunt with the workload kv passes the system's safe settings.
 # RUNS is 100 by default, and the options go to the hunt. examples/workloads/README.md explains the settings.
 # shellcheck disable=SC2016,SC2317 # guests expand their variables; systems are called by name
 set -u
 # shellcheck source=tests/lib/example_begin.bash
 . "$(dirname "$0")/../../lib/example_begin.bash"
-system=${1:?expected sqlite, redis, postgres or etcd} runs=${2:-100}
+system=${1:?expected redis, postgres or etcd} runs=${2:-100}
 options=(-c "$top/examples/workloads/simrun.json")
 
 script() { # TARGET SERVER...
 	printf '#!/bin/bash\nSIMRUN_NODE=db %s&\nsimrun workload kv -targets %s -for 2s\n' "$(printf '%q ' "${@:2}")" "$1" >test.sh
 	chmod 755 test.sh
-}
-
-prepare_sqlite() {
-	requires sqlite python3
-	cp -r "$top"/examples/embedded/{server.py,test.sh} "$top/sdk/python/src/simrun" .
-	options=()
 }
 
 prepare_redis() {

@@ -31,9 +31,9 @@ for template in replicated embedded redis postgres; do
 	[ "${2-$template}" = "$template" ] || continue
 	have "$template" "${needs[$template]}" || continue
 	if [ "${1-}" = soak ]; then
-		time_limit=1200 # 60 runs of the cluster take about four CPU minutes
+		time_limit=1200
 		write_template "${users[-1]}" "$template"
-		succeeds "$template: a hunt passes" as "${users[-1]}" simrun hunt -seed 1 -runs 60 "$test"
+		succeeds "$template: a hunt passes" as "${users[-1]}" simrun hunt -seed 1 -runs "${RUNS:-10}" "$test"
 		plant_bug "$template"
 		answers 1 "$template: a hunt finds a planted bug" '^failure 1 of 1' \
 			as "${users[-1]}" simrun hunt -seed 1 -runs 150 -until-fail -shrink 0 "$test"

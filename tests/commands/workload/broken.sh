@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# broken.sh [soak [REGEX]]: the broken stores and clients of store.c, against each workload and model, under each command.
-# No cell passes unless allowed() has a reason, and the correct store always does. Without soak, it takes a sample.
-# REGEX selects cells by their names.
+# broken.sh [PERIOD [REGEX]]: the broken stores and clients of store.c, against each workload and model, under each command.
+# No cell passes unless allowed() has a reason, and the correct store always does.
+# It takes one cell in each PERIOD (default 7), so 1 takes all. REGEX selects cells by their names.
 # shellcheck disable=SC2317 # the commands are called by name
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -16,8 +16,7 @@ workloads=(register 'register -model causal-register' set 'set -model set-full' 
 	'rw-register -consistency read-committed' bank ids)
 bugs=(none forget lose-one garble zeros invent deaf hang sticky no-commit throw)
 commands=(run hunt retest known)
-period=17 # it shares no factor with the other two lengths, so the sample has each of their pairs
-[ "${1:-}" != soak ] || period=1
+period=${1:-7} # it shares no factor with the numbers of bugs and commands, so the sample has each of their pairs
 
 cat >test.sh <<'END'
 read -r bug <bug

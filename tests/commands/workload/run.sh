@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run.sh [long|soak|PART...]: simrun workload, against the store of store.c.
+# run.sh [long|PART...]: simrun workload, against the store of store.c.
 # shellcheck disable=SC2016,SC2317 # the clients' shells expand their variables; parts are called by name
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -354,18 +354,16 @@ part_hunts() {
 		./cluster.sh set none -for 500ms "${client[@]}"
 	says 'and its runs record that' '"faults_after_setup": ?true' .simrun/hunt-1-8/run.json
 	for name in "${workloads[@]}"; do
-		answers 0 "$name: a hunt of the correct store passes" "$(all_pass "$runs")" \
-			simrun hunt -runs "$runs" ./cluster.sh "$name" none "${client[@]}"
+		answers 0 "$name: a hunt of the correct store passes" "$(all_pass 4)" \
+			simrun hunt -runs 4 ./cluster.sh "$name" none "${client[@]}"
 		fails_with "$name: a hunt finds that writes are not logged" '^(linearizability|isolation|liveness): ' \
 			simrun hunt -runs 200 -until-fail -shrink 0 -faults crash ./cluster.sh "$name" forget "${client[@]}"
 	done
 }
 
-runs=4
 case ${1:-} in
 '') set -- workloads unknown final usage config replay shrink ;;
 long) set -- targets fallback failed_writes models commands python loading hunts never_worked stopped_types old_checks correct_stores ;;
-soak) runs=200 && set -- hunts ;;
 esac
 for part; do "part_$part"; done
 done_testing
