@@ -10,6 +10,7 @@
 #   JOBS           suites at a time (default: the number of CPUs; soak and check-systems: 1)
 #   LIMIT          wall-clock seconds for one suite (default: 1800; check-systems: no limit)
 #   FAIL_ON_SKIP   if set, a skipped test fails unless tests/allowed-skips.tsv lists it
+#   LEAVE_TO_SOAK  if set, the rows that end with "# left to soak" do not run; soak has them as TIER-SUITE
 #
 # The output of each suite is in build/TIER/SUITE.log. Without SUITE or FOLDER, the tiers soak and check-systems resume:
 # they count the earlier results of each suite that has passed with the same command and the same code of simrun.
@@ -21,6 +22,13 @@ passed=0 failed=0 skipped=0
 die() {
 	echo "check.sh: $1" >&2
 	exit 2
+}
+
+# Prints the rows of the table, and after them a row of soak for each one that is left to soak.
+rows() {
+	sed "${LEAVE_TO_SOAK:+/\\t# left to soak\$/d}" "$table"
+	echo
+	sed -nE 's/^([^#\t]+)\t(.*)\t# left to soak$/soak\t\1-\2/p' "$table"
 }
 
 # Prints the last line and exits.
@@ -50,7 +58,7 @@ costs() { # TIER...
 	while IFS=$'\t' read -r target name _; do
 		[[ " $* " = *" $target "* && -s build/$target/$name.time ]] || continue
 		awk -v row="$target $name" 'END { print $2 + $3, row }' "build/$target/$name.time"
-	done <"$table" | sort -rn | awk 'NR <= 10 { printf "# %6.0f CPU s  %s %s\n", $1, $2, $3 } { sum += $1 }
+	done < <(rows) | sort -rn | awk 'NR <= 10 { printf "# %6.0f CPU s  %s %s\n", $1, $2, $3 } { sum += $1 }
 		END { printf "# %.1f CPU minutes in %d suites\n", sum / 60, NR }'
 }
 
@@ -141,7 +149,7 @@ wait_for() { # COUNT
 rows_of() { # SUITE|FOLDER
 	local folder=${1#./}
 	awk -F '\t' -v name="$1" -v folder=" ${folder%/}/" \
-		'/^[^#]/ && ($2 == name || index(" " $3, folder)) { print $1, $2 }' "$table"
+		'/^[^#]/ && ($2 == name || index(" " $3, folder)) { print $1, $2 }' <(rows)
 }
 
 # Reduces $suites to those that the arguments select.
@@ -167,14 +175,14 @@ case ${1-} in
 esac
 declare -A commands=() running=()
 suites=()
-while IFS=$'\t' read -r row_tier suite command || [ -n "$row_tier" ]; do
+while IFS=$'\t' read -r row_tier suite command; do
 	[[ $row_tier =~ ^(#.*|check|check-long|check-san|check-systems|lint|soak)?$ ]] ||
 		die "$table: unknown tier '$row_tier'; expected a make target, a name and a command, separated by tabs"
 	[[ -n $tier && $row_tier = "$tier" ]] || continue
 	[[ -n $command && -z ${commands[$suite]-} ]] || die "$table: $tier $suite: expected one row, with a command"
 	commands[$suite]=$command
 	suites+=("$suite")
-done <"$table"
+done < <(rows)
 [ ${#suites[@]} != 0 ] || die "$table has no tier '$tier'"
 [ $# = 0 ] || select_suites "$@"
 
