@@ -7,8 +7,8 @@
 #
 # Without FILE or LINT_ALL, the files that are as in the commit of tools/lint-base.txt are skipped, also if a file that
 # they include has changed. They would take ten CPU minutes. Python is always checked.
-# TIDY_NODES limits the states that clang's analyzer explores in one function. The soak tier uses clang's own limit,
-# 225000, which takes much longer.
+# TIDY_NODES limits the states that clang's analyzer explores in one function. clang's own limit, 225000,
+# takes much longer.
 # ruff and mypy are installed on first use, at the versions of tools/lint-requirements.txt, into $LINT_VENV.
 # shellcheck disable=SC2317 # lint() calls the functions by name
 set -u

@@ -37,7 +37,7 @@ record_on_x86() {
 
 case ${1-} in
 build)
-	ARM_CFLAGS=${ARM_CFLAGS:--O0} build
+	build
 	answers 0 'simrun links for Arm without warnings' 'Machine: +AArch64' readelf -h "$top/build/arm/simrun"
 	done_testing
 	;;

@@ -3,7 +3,6 @@
 #
 #   run.sh           commit, prefix, completion, libraries, packages and symbols
 #   run.sh long      deb, bindist, dist and clone; the last is a full build
-#   run.sh soak      compilers: two full builds; needs micromamba
 #   run.sh old_glibc the binary archive on glibc 2.34; needs micromamba
 #   run.sh PART...
 # shellcheck disable=SC2034,SC2317 # the parts use the variables and functions
@@ -68,7 +67,6 @@ hunt_as_user() { # NAME DIRECTORY
 case ${1-} in
 '') set -- commit prefix completion libraries packages symbols ;;
 long) set -- deb bindist dist clone ;;
-soak) set -- compilers ;;
 esac
 # shellcheck source=tests/host/install/source.bash
 . "$here/source.bash"

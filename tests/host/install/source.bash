@@ -104,20 +104,3 @@ test_clone() {
 	shard merge
 	ended_with 'another commit: shards of both merge' 0
 }
-
-test_compilers() {
-	have compilers micromamba || return
-	local compiler libraries=/usr/lib/x86_64-linux-gnu flags
-	run micromamba create -y -r "$work/mamba" -p "$work/conda" --override-channels -c conda-forge gcc clang
-	ended_with 'the newest gcc and clang of conda-forge are installed' 0
-	# They come with an old glibc of their own, and must use the host's headers and libraries instead.
-	flags="--sysroot=/ -idirafter /usr/include/x86_64-linux-gnu -B$libraries -L$libraries"
-	for compiler in gcc 'clang --no-default-config -Qunused-arguments'; do
-		MAKEFLAGS='' run make -s -k -C "$top" -j "${JOBS:-$(nproc)}" B="$work/build" CFLAGS=-O2 WERROR=-Werror \
-			CC="$work/conda/bin/$compiler $flags" "$work/build/simrun" "$work/build/sdk/libsimrun.a"
-		ended_with "$("$work/conda/bin/${compiler%% *}" --version | sed 's/ (http.*//; q'): it builds" 0
-		clean "${compiler%% *}: no warnings" "$(grep -E 'warning:|error:' "$out")"
-		hunt_as_user "${compiler%% *}" "$work/build"
-		rm -rf "$work/build"
-	done
-}

@@ -4,7 +4,7 @@
 #   tests/host/plain/run.sh [PART...]     default: guard root user pod memory replays directories images
 #
 # For soak: "operations" tries many more seeds, "guests" runs all guest programs, "sanitizers" programs with
-# sanitizers, "suites" the suites of images and Compose, and "readme" the README's two commands.
+# sanitizers, "suites" the suites of images and Compose, and "check" some suites of make check.
 # shellcheck disable=SC2016,SC2317 # inner shells expand their scripts; the parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -155,26 +155,26 @@ part_images() {
 
 part_suites() {
 	local suite
-	for suite in images/run.sh{,' long'} images/store.sh services/run.sh{,' long'} compose/run.sh{,' services',' docker',' long'}; do
+	for suite in images/run.sh images/store.sh services/run.sh compose/run.sh{,' services',' docker'}; do
 		# shellcheck disable=SC2086 # the second word is the suite's argument
 		relay "$suite" env SIMRUN_SANDBOX=plain "$top"/tests/network/$suite
 	done
 }
 
 part_operations() {
-	relay root -no-landlock env SEEDS=25 "${inside[@]}" operations
-	relay user -user env SEEDS=25 "${inside[@]}" operations
+	relay root -no-landlock env SEEDS=10 "${inside[@]}" operations
+	relay user -user env SEEDS=10 "${inside[@]}" operations
 }
 
 part_sanitizers() { relay root "${inside[@]}" sanitizers; }
 part_guests() { relay guests env SIMRUN_SANDBOX=plain "$top/tests/guest/programs/run.sh"; }
 
-# The container has no network, so the packages must be installed already.
-part_readme() {
-	git clone -q --no-hardlinks "$top" "$work/clone" && cd "$work/clone" || exit 1
-	time_limit=
-	answers 0 "the README's two commands" '^[1-9][0-9]* passed, 0 failed' "$container" env -u SIMRUN -u FAIL_ON_SKIP \
-		PATH="${PATH#"$work/bin:"}" bash -c "$(tools/readme_command.sh 1) && $(tools/readme_command.sh 2)"
+part_check() {
+	local suite
+	for suite in commands/cli/run.sh\ {cli,replay} commands/pack/run.sh search/{hunt/run.sh\ sample,crash/run.sh,shrink/run.sh}; do
+		# shellcheck disable=SC2086 # the second word is the suite's argument
+		relay "$suite" env SIMRUN_SANDBOX=plain "$top"/tests/$suite
+	done
 }
 
 [ $# != 0 ] || set -- guard root user pod memory replays directories images

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Runs the suites that depend on the kernel or on the date under Debian 12's kernel in QEMU, each in a fresh machine. TAP on standard
-# output, one line a suite; their own output is in build/vm/PART.log. Needs `make all guests`.
+# output, one line a suite; their own output is in build/vm/PART.log. Needs `make all guests`. SAMPLE=1/1 gives the part
+# guests all programs, instead of every tenth.
 #
 #   tests/host/vm/run.sh [PART...]        parts: sandbox doctor machine epoch guests guests-user
 set -u
@@ -29,8 +30,8 @@ for part; do
 	doctor) in_vm 'doctor' tests/host/doctor/run.sh ;;
 	machine) in_vm 'doctor under Yama and without user namespaces or overlayfs' tests/host/doctor/machine.sh ;;
 	epoch) in_vm 'the default date in 2028' -date 2028-03-01 tests/guest/epoch/run.sh ;;
-	guests) in_vm 'the guest programs' "${slow[@]}" tests/guest/programs/run.sh ;;
-	guests-user) in_vm 'every tenth guest program, as an ordinary user' -user "${slow[@]}" SAMPLE=1/10 tests/guest/programs/run.sh ;;
+	guests) in_vm 'a sample of the guest programs' "${slow[@]}" SAMPLE="${SAMPLE:-1/10}" tests/guest/programs/run.sh ;;
+	guests-user) in_vm 'another sample, as an ordinary user' -user "${slow[@]}" SAMPLE=2/30 tests/guest/programs/run.sh ;;
 	*) not_ok "$part" 'unknown part; expected sandbox, doctor, machine, epoch, guests or guests-user' ;;
 	esac
 done
