@@ -65,8 +65,8 @@ equal 'new directory: the key is that of ext4' "$(cause .key)" '"durable write:d
 mended_by fdp
 
 capture simrun -q -disk posix -fault "$power,at=500ms,policy=all-lost" sh driver.sh append - lost file
-answers 1 'a spent budget is the reason for no proof' 'not verified: shrinking ended before' \
-	simrun shrink -q -runs 3 seed-1
+exits 1 'a small budget' simrun shrink -q -runs 3 seed-1
+equal 'a small budget: the sync is still proved, by runs of its own' "$(cause '[.remedy.durable, .proved]')" '[["write:data/state"],true]'
 
 cat >both.sh <<'END'
 for node in a b; do SIMRUN_NODE=$node sh -c 'echo start; sleep 2' & done | grep -c start | grep -qv 4
