@@ -104,6 +104,39 @@ cause_says() { # NAME REGEX [RUN_DIRECTORY]
 	says "$1" "$2" "$work/sentences"
 }
 
+# Passes if jq's CONDITION is true for at least one of the JSON values in FILE.
+json_has() { # NAME CONDITION FILE
+	if jq -se "any(.[]; ($2) == true)" "$3" >"$work/jq" 2>&1; then
+		ok "$1"
+	else
+		not_ok "$1" "not true: $2"$'\n'"$(show "$work/jq" "$3" "$out_file")"
+	fi
+}
+
+# Passes if CONDITION is true for the first cause in the cause.json of a shrunk run.
+cause_has() { # NAME CONDITION [RUN_DIRECTORY]
+	json_has "$1" ".[0] | $2" "${3:-.simrun/seed-1.shrunk}/cause.json"
+}
+
+# exits and json_has in one result. COMMAND begins with simrun, and gets the option -json "$work/results.json".
+reports_json() { # STATUS NAME CONDITION COMMAND...
+	local words=1 got
+	[[ $5 != @(run|hunt|replay|shrink|retest) ]] || words=2
+	rm -f "$work/results.json"
+	capture "${@:4:words}" -json "$work/results.json" "${@:4+words}"
+	got=$?
+	if [ "$got" = "$1" ]; then
+		json_has "$2" "$3" "$work/results.json"
+	else
+		not_ok "$2" "status $got, not $1: $(show "$out_file")"
+	fi
+}
+
+# Passes if the replay of a stored run ends with STATUS and has the recorded hash.
+replays_alike() { # STATUS NAME RUN_DIRECTORY [OPTION...]
+	reports_json "$1" "$2" ".determinism_hash == $(jq '.determinism_hash // "none"' "$3/result.json")" simrun replay "${@:4}" "$3"
+}
+
 # Takes rows of run/behaviours.def away from a stored run, as if an earlier release had recorded it.
 drop_behaviours() { # RUN_DIRECTORY NAME...
 	local edited

@@ -74,6 +74,14 @@ for code in 'says x other' 'says x "" none' 'says_text x t.x' 'silent x t.x' 'si
 	'clean x "$(grep -q a none || show none)"'; do
 	asserts 1 "$code"
 done
+results='echo {\"a\":1} {\"a\":2} >j; echo "cp j \$2" >tool; chmod +x tool'
+for code in 'json_has x ".a == 2" j' 'reports_json 0 x ".a == 1" ./tool argument'; do
+	asserts 0 "$results; $code"
+done
+for code in 'json_has x ".a == 3" j' 'json_has x .a j' 'json_has x true none' 'json_has x true missing' 'json_has x "(" j' \
+	'reports_json 1 x true ./tool argument' 'cp j "$work/results.json"; reports_json 0 x true true argument'; do
+	asserts 1 "$results; $code"
+done
 for text in null '\nnull\nnull' 'null null ' '[null,null]' '[\n  null,\n  [null]\n]' '"null"' '{"a":null,"b":[null]}' '\t\n '; do
 	asserts 1 "equal x \$'$text' \$'$text'"
 done
