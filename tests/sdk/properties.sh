@@ -369,9 +369,9 @@ sim 0 'a graceful stop of servers below a shell' "${calm[@]}" -fault stop:node=a
 equal 'a graceful stop reaches servers below a shell' "$(grep -c '| saved [12]$' out)" 4
 sim 0 'a node that the script kills during a stop stays down' -timeout 2m -fault stop:node=a,at=1s,grace=5s,downtime=1s \
 	sh -c 'SIMRUN_NODE=a sh saves 3 & sleep 2; kill -9 $!; wait'
-sim 0 'a loss of power beside a stop' -fault stop:node=a,at=1s,downtime=5s -fault power:node=b,with=a,at=2s,downtime=1s \
+reports_json 0 'a loss of power beside a stop starts only what it took down' '.verdict == "pass" and .warnings + [] == []' \
+	simrun -fault stop:node=a,at=1s,downtime=5s -fault power:node=b,with=a,at=2s,downtime=1s \
 	sh -c 'SIMRUN_NODE=a sleep 99 & SIMRUN_NODE=b sleep 99 & sleep 9'
-silent_text 'a loss of power starts only what it took down' 'could not be started again'
 sim 1 'a node dies of a signal' -faults none sh -c 'SIMRUN_NODE=a sh -c "kill -PIPE \$\$" & SIMRUN_NODE=b sleep 9 & sleep 1; kill -9 $!; sleep 1'
 says_text 'a node that a signal of its own ends is named' 'warning: node a ended by itself'
 silent_text 'one that the script kills is not' 'node b ended'

@@ -58,8 +58,8 @@ mistakes() {
 	silent 'it gets no hint' '^hint:'
 	exits 1 'a client that is too early' simrun -faults none bash -c ": </dev/tcp/127.0.0.1/7011; $web sleep 1; false"
 	silent 'its port is right' '^hint:'
-	answers 1 'a script that lacks a program' '^1 run: 0 passed' simrun hunt -j 1 sh -c ./missing
-	silent 'no other seed is tried' 'other seed'
+	exits 1 'a script that lacks a program' simrun hunt -j 1 -json "$work/runs.json" sh -c ./missing
+	equal 'no other seed is tried' "$(jq -sc 'map(.verdict)' "$work/runs.json")" '["fail"]'
 
 	answers 0 'a log that stops at listen()' "$hidden" simrun -faults none sh -c "$server & sleep 1"
 	answers 0 '-v shows it' ' \| elected$' simrun -v -faults none sh -c "$server & sleep 1"
@@ -71,7 +71,7 @@ mistakes() {
 
 	answers 0 'a hunt without a client' '^untested: requests \(no client' simrun hunt -j 1 -runs 2 sh -c "$web sleep 1"
 	succeeds 'a hunt with one' simrun hunt -fault-counts -j 1 -runs 1 bash -c "$web sleep 1; echo >/dev/tcp/127.0.0.1/7011"
-	silent 'it has tested requests' '^  requests '
+	silent 'it has tested requests' 'requests \(no client'
 }
 
 screen() {

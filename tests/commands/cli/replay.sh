@@ -178,10 +178,10 @@ END
 "$simrun" -faults none -seed 77 sh stale.sh >out 2>&1
 cp -r .simrun/seed-77 .simrun/evidence
 sed -i 's/ old$/ new/' stale.sh
-replay 3 'after a fix' seed-77 -trace calls </dev/null
+replay 3 'after a fix' seed-77 -trace calls -json "$work/fixed.json" </dev/null
 clean 'after a fix: the history, timeline and trace of the failure are kept' "$(diff -r -x replay .simrun/evidence .simrun/seed-77)"
 says "after a fix: it says where the replay's files are" 'the files of this replay are in .*seed-77/replay;'
-silent 'after a fix: the edited script is not called new' "'stale.sh' is new"
+equal 'after a fix: only the edited script has changed' "$(jq -r '.inputs_changed[]' "$work/fixed.json")" "$PWD/stale.sh"
 clean 'after a fix: they are there' "$(ls .simrun/seed-77/replay/{history,trace}.jsonl >/dev/null)"
 sed -i '2s/ new$/ old/' stale.sh
 replay 0 'stopped early' seed-77 -until 1us -trace calls </dev/null

@@ -63,7 +63,7 @@ finds() {
 	exits 1 'a lost file' simrun -seed 5 -fault power:node=db,at=3s,policy=all-lost sh -c \
 		"$server SIMRUN_NODE=db sh -c '[ -e /tmp/up ] || echo x >data; sleep 99' & $shop pay; : >/tmp/up; sleep 5; test -s data"
 	answers 1 'is explained by the disk' 'sync' simrun shrink seed-5
-	silent 'and gets no messages' 'messages:|threads at'
+	silent 'and gets no messages' 'driver -> shop|shop -> driver|threads at'
 
 	echo '{"duration": "1s", "liveness": {"within": "1s"}, "workload": [{"name": "w", "cmd": ["python3", "-IS", "'"$here"'/shop.py", "serve"]}]}' >late.json
 	answers 1 'the find of a missed deadline has its threads' '^    w waits for .* in serve ' simrun hunt -j 1 -runs 1 -c late.json

@@ -76,5 +76,4 @@ END
 "${CC:-cc}" -o handled handled.c
 exits 1 'a program that handles SIGSEGV' simrun -v -faults none ./handled
 says 'the trace names the signal' 'SIGSEGV in thread [0-9]+, handled by the program$'
-silent 'and calls it no fault' ' fault [0-9]'
 done_testing

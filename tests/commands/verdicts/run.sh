@@ -251,6 +251,7 @@ explore() {
 		simrun -explore crashes -hide hidden.txt -junit x.xml -html x.html -keep sh writes.sh
 	says 'JUnit has a test case for each state' 'name="power:node=n,.*state=1"' x.xml
 	says 'the page has the summary' 'points of power loss' x.html
+	says 'its squares stand for runs' 'title="run [0-9]' x.html
 	silent 'it counts runs, which all have one seed' 'title="seed| seeds' x.html
 	exits 0 'a kept state replays' simrun replay .simrun/seed-1.state-1
 	rm hidden.txt

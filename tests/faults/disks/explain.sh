@@ -44,7 +44,7 @@ equal 'mkdir: is stored with ext4' "$(jq -r .config.disk $shrunk/run.json) $(cau
 explain append ext4 policy=all-lost
 cause_says 'appends: the one that matters' \
 	'^the write of 2000 bytes at offset 6000 of data/000001.vlog was never made durable: fsync data/000001.vlog$'
-cause_says 'appends: the class has no file number' "^passes with -durable 'write:data/\*.vlog'$"
+cause_has 'appends: the class has no file number' '.proved and .remedy.durable == ["write:data/*.vlog"]'
 
 explain no-sync ext4 policy=all-lost
 equal 'no sync at all: ext4 needs only that of the file' "$(cause .remedy)" '{"durable":["write:data/log"]}'
@@ -54,7 +54,7 @@ cause_says 'a size' '^the new size of data/table \(2000 bytes, from 0\) was neve
 
 explain rename btrfs policy=all-lost
 cause_says 'a rename' '^the rename of data/state.new to data/state was never made durable: fsync data/$'
-cause_says 'a rename: the proof' "^passes with -durable 'rename:data/\*'$"
+cause_has 'a rename: the proof' '.proved and .remedy.durable == ["rename:data/*"]'
 
 explain unlink ext4 policy=all-lost
 cause_says 'an unlink' '^the removal of data/lock was never made durable: fsync data/$'
@@ -62,7 +62,7 @@ cause_says 'an unlink' '^the removal of data/lock was never made durable: fsync 
 explain mapped ext4 policy=all-lost
 cause_says 'a mapped file' 'of the mapped file data/map was never made durable: msync data/map$'
 says 'a mapped file: the stack of mmap' '^ +mapped at mapped \(store.c:[0-9]+\)'
-cause_says 'a mapped file: the proof' "^passes with -durable '?write:data/map'?$"
+cause_has 'a mapped file: the proof' '.proved and .remedy.durable == ["write:data/map"]'
 
 explain torn posix lose=tail:wal
 cause_says 'a torn write' '^the write of 2000 bytes at offset 0 of data/wal was torn \(only its start survived\)$'
@@ -72,7 +72,6 @@ equal 'a torn write: cause.json' "$(cause '[.kind, .remedy]')" '["torn-operation
 
 explain empty ext4 policy=all-lost
 cause_says 'a state that a crash leaves too' '^needs only the crash and no lost operation, so no sync helps$'
-silent 'a state that a crash leaves too: recommends no sync' 'never made durable'
 equal 'a state that a crash leaves too: has no remedy' "$(cause '[.kind, .remedy]')" '["crash",null]'
 
 # Losing everything would fail in another way.
@@ -85,8 +84,8 @@ wait
 END
 capture simrun -q -disk posix -fault power:node=db,at=1s,lose=write:other sh kept.sh
 exits 1 'a loss that does not matter: shrink' simrun shrink -q seed-1
-cause_says 'a loss that does not matter: needs only the crash' '^needs only the crash'
-silent 'a loss that does not matter: does not need posix' 'no more than POSIX'
+cause_has 'a loss that does not matter: needs only the crash' '.kind == "crash"'
+cause_has 'a loss that does not matter: does not need posix' '.needs_posix | not'
 
 explain name ext4 policy=all-lost -fault fsync-lie:node=db
 cause_says 'a lying disk: no sync helps' '^no sync helps while fsync-lie'
@@ -161,7 +160,7 @@ wait
 END
 exits 1 'garbage' simrun -q -seed 19 -disk posix -fault power:node=db,at=1s,policy=posix-random sh garbage.sh
 exits 1 'garbage: shrink' simrun shrink -q seed-19
-cause_says 'garbage: the remedy has the file that matters' '^passes with .*-durable write:./table' .simrun/seed-19.shrunk
+cause_has 'garbage: the remedy has the file that matters' 'any(.remedy.durable[]; . == "write:./table")' .simrun/seed-19.shrunk
 says 'garbage: the operations are not called the fewest' '^  note: +not all of these operations may matter: lose='
 
 capture simrun -q -disk posix -fault power:node=db,at=1ms,policy=all-lost sh driver.sh name
@@ -206,13 +205,13 @@ cause_says 'two nodes: the one that matters is named' '^the write of 2 bytes at 
 
 sed '$s/.*|| //' nodes.sh >second.sh
 shrink_of 'only the second node matters' -fault power:node=n1,with=n2,at=1s,downtime=1ms,policy=all-lost sh second.sh
-says 'only the second node matters: it alone loses power' '^  (cause|fault):  n2 loses power for'
+equal 'only the second node matters: it alone loses power' "$(jq -c '[.power_losses[].node]' $shrunk/result.json)" '["n2"]'
 
 # On ext4, the sync of an earlier find's remedy would make the name durable too.
 echo 'SIMRUN_NODE=db sh -c "[ -e done ] || { echo x >file; echo; sleep 2; }" | { read -r line && : >done; cat; }
 [ ! -e done ] || [ -e file ]' >remedied.sh
 shrink_of 'a run with a remedy' -durable write:./file -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh remedied.sh
-cause_says 'a run with a remedy: the file systems are compared without it' '^possible on ext4, xfs, btrfs and posix'
+cause_has 'a run with a remedy: the file systems are compared without it' '.details.possible_on == ["ext4", "xfs", "btrfs", "posix"]'
 
 # Without the remedy, the earlier find ends the run. Ten runs are too few to try each file system with it too.
 cat >earlier.sh <<'END'
@@ -223,8 +222,9 @@ SIMRUN_NODE=db sh -c '[ -e done ] || { echo x >>log1; echo x >>log2; echo; sleep
 [ -s log1 ]
 END
 capture simrun -q -sched fifo -disk posix -durable write:./log2 -fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh earlier.sh
-answers 1 'a small budget: the tried file systems are named' 'reproduced on simulated ext4' simrun shrink -q -runs 10 seed-1
-silent 'a small budget: nothing is claimed of the others' 'does not cause it'
+exits 1 'a small budget: shrink' simrun shrink -q -runs 10 seed-1
+cause_has 'a small budget: the tried file systems are named' '.details.possible_on[0] == "ext4"'
+cause_has 'a small budget: nothing is claimed of the others' '.details.not_seen_on == []'
 
 cat >other.sh <<'END'
 SIMRUN_NODE=web sh -c 'echo up; sleep 3; nice' >web.out &
@@ -234,7 +234,7 @@ wait
 END
 shrink_of 'another node crashes at a syscall' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost \
 	-fault crash:call=getpriority,when=1,downtime=1ms sh other.sh
-cause_says 'another node crashes at a syscall: that is no restart after the loss' '^needs -disk posix'
+cause_has 'another node crashes at a syscall: that is no restart after the loss' .needs_posix
 
 # shellcheck disable=SC2016 # the guest expands it
 sed -i 's/: >$0\/restarted/[ $0 = n1 ] || [ -s n2\/log ] || kill -ABRT $$/' nodes.sh
@@ -247,8 +247,8 @@ SIMRUN_NODE=db sh -c 'if [ -e file ]; then [ -s file ] || echo empty; else : >fi
 	{ ! grep empty; }
 END
 shrink_of 'a repeated creation' -fault power:node=db,at=1s,downtime=1ms,policy=all-lost -fault $at_nice,when=2,policy=none-lost sh again.sh
-cause_says 'a repeated creation: needs only a crash' '^needs only the crash'
-silent 'a repeated creation: needs neither a sync nor posix' 'never made durable|no more than POSIX'
+cause_has 'a repeated creation: needs only a crash' '.kind == "crash"'
+cause_has 'a repeated creation: needs neither a sync nor posix' '.remedy or .needs_posix | not'
 
 # Here the crash must come after a further operation, where a short shrink does not try one.
 sed -i 's/: >file;/echo >file;/; s/\[ -s file \]/[ ! -s file ] || grep -q x file/' again.sh
@@ -277,7 +277,7 @@ capture simrun -v -sched fifo -disk posix "${series[@]}" none
 capture simrun -q -sched fifo -disk posix "${series[@]}" "$(sed -n 's/.*| points //p' "$out_file" | head -n 1)"
 answers 1 'random points: no sync helps' '^  scope:  an fsync would not fix it: ' simrun shrink -q -runs 40 seed-1
 cause_says 'random points: one crash is not enough' '^needs no lost operation'
-silent 'random points: they become times' 'at its next change'
+json_has 'random points: they become times' '.faults | length > 0 and all(has("at") and (has("moment") | not))' $shrunk/plan.json
 
 # Garbage, which lose= cannot describe, just before the program's own sync.
 cat >synced.sh <<'END'

@@ -25,6 +25,13 @@ leaves() { # NAME 'SIZE ZEROS' SETTINGS FILE SCRIPT
 	capture simrun -disk "${disk:-ext4}" -fault "power:node=db,$3" sh driver.sh "${@:4}"
 	says "$1" "^left: $2\$"
 }
+
+# Shrinks the last run, whose cause must then be possible on ext4.
+fails_on_ext4() { # NAME [OPTION...]
+	exits 1 "$1" simrun shrink -q "${@:2}" seed-1
+	cause_has "$1" '.details.possible_on[0] == "ext4"'
+}
+
 leaves 'an append keeps its size' '8192 8192' at=1s,lose=data:log log "$append"
 leaves 'its last page is zeros' '8192 4096' at=1s,lose=tail-data:log log "$append"
 leaves 'its last page is missing' '4096 0' at=1s,lose=tail:log log "$append"
@@ -42,7 +49,7 @@ done
 answers 1 'a random power loss leaves zeros' 'the file is damaged' \
 	simrun -j 1 -seeds 1-60 -until-fail -fault power:node=db,at=1s,policy=ext4-ordered sh driver.sh old "$replace"
 disk=posix leaves 'posix leaves an empty file' '0 0' at=1s,lose=write:new old "$replace"
-answers 1 'its explanation includes ext4' 'reproduced on simulated ext4' simrun shrink -q seed-1
+fails_on_ext4 'its explanation includes ext4'
 says 'and names the sync' 'fsync .new. before the rename'
 
 # The budget ends before lose= has replaced all three policies. A random state of ext4 seldom has zeros.
@@ -58,7 +65,7 @@ faults=()
 for n in a b c; do faults+=(-fault "power:node=$n,at=1s,policy=posix-random"); done
 rm -r .simrun
 capture simrun -seed 1 -disk posix "${faults[@]}" sh three.sh
-answers 1 'so does that of a shrink with a small budget' 'reproduced on simulated ext4' simrun shrink -q -runs 12 seed-1
+fails_on_ext4 'so does that of a shrink with a small budget' -runs 12
 
 # The same loss is harmless on ext4, where the file ends at a page. Zeros in its last page are not.
 head -c 2000 pages >record
@@ -71,11 +78,14 @@ wait
 END
 torn=(simrun -sched fifo -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lose=tail:log' sh short.sh)
 capture "${torn[@]}" 'cmp record log'
-answers 1 'a torn write is tried with zeros' 'reproduced on simulated ext4' simrun shrink -q seed-1
-for runs in 6 10 14 18; do simrun shrink -q -runs $runs seed-1; done >"$out_file" 2>&1
-silent 'no budget rules out ext4 without that' 'not cause it on ext4|omit -disk posix'
+fails_on_ext4 'a torn write is tried with zeros'
+for runs in 6 10 14 18; do
+	exits 1 "a shrink with $runs runs" simrun shrink -q -runs $runs seed-1
+	cause_has 'does not rule out ext4 without that' '.needs_posix or any(.details.not_seen_on[]?; . == "ext4") | not'
+done
 capture "${torn[@]}" 'wc -c <log | grep -qx 2000'
-answers 1 'if zeros are harmless, it needs posix' 'no more than POSIX; this power loss does not cause it on ext4' simrun shrink -q seed-1
+exits 1 'a shrink in which zeros are harmless' simrun shrink -q seed-1
+cause_has 'it needs posix' '.needs_posix and .details.not_seen_on[0] == "ext4"'
 
 capture simrun -fault power:node=db,$all sh driver.sh old "$replace; sync ."
 drop_behaviours .simrun/seed-1 EXT4_ZEROS

@@ -30,9 +30,9 @@ hunts() {
 	succeeds 'the correct store passes' simrun hunt -fault-counts -c none.json -runs 80 -j 1
 	says 'and the hunt says what it covered' \
 		'^  pairs of a crash point and a fault: [1-9][0-9]* of [0-9]+ seen so far; in recovery, [1-9][0-9]* of [0-9]+$'
-	capture simrun hunt -fault-counts -c none.json -runs 30 -j 1 -faults crash
+	capture simrun hunt -fault-counts -c none.json -runs 30 -j 1 -faults crash -json "$work/runs.json"
 	says 'with -faults crash there are pairs' 'pairs of a crash point and a fault: [1-9]'
-	silent 'but no power losses' '^  crash .*power'
+	equal 'but no power losses' "$(jq -sc 'map(.faults // {} | keys[]) - ["reseed"] | unique' "$work/runs.json")" '["crash"]'
 }
 
 explore_recovery() {

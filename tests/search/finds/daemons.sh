@@ -82,7 +82,7 @@ messages() {
 	says_text 'which are on the page' '\\x00\\x02' "$(sed -n 's/^  page: *//p' "$out_file")"
 	succeeds 'a hunt of such messages' simrun hunt -j 1 -seed 1 -runs 1 -html page.html sh -c "$sink ./daemon binary; :"
 	says 'says that it does not know them' 'cannot recognise them' page.html
-	silent 'and has no table of them' 'other requests' page.html
+	silent 'and has no table of them' '<th scope="col" title=' page.html
 }
 
 heading() { # NAME REGEX ARGUMENT...

@@ -33,10 +33,12 @@ requests() {
 	local test="$start; ./till 999; ./till 999 'GET /charged'"
 
 	succeeds 'a hunt of one run' "${hunt[@]}" -fault-counts -runs 1 sh -c "$test"
+	says 'has a list of untested writes' '^write requests that were not yet tested'
 	says 'names the write' '^  POST /charges \(driver to db\): all$'
 	silent 'but not the read' '^  GET /charged'
 	says 'and claims no outage' '^`db` was never down$'
 	equal 'its cells are untested' "$(cell 'POST /charges' lost) $(cell 'GET /charged' late)" 'untested untested'
+	says 'there is a column for each fault' '>until it gives up' $page
 	equal 'the page begins with them' "$(grep -om 1 '<h2>[^<]*' $page)" '<h2>Requests and faults'
 	succeeds 'a short hunt' "${hunt[@]}" -fault-counts -runs 12 -keep sh -c "$test"
 	says 'names the faults that the write has not had' '^  POST /charges \(driver to db\): [a-z ]+, '

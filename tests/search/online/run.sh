@@ -27,7 +27,7 @@ for faults in moving-outage:outage={partition,clog,pause},resets=half crash-at-c
 	raft -faults "$faults"
 	chosen=$(hash_line)
 	holds "$faults: chooses several faults" "$(spans | jq length) >= 3"
-	silent "$faults: the plan has no generator" '"kind": "(moving-outage|.*-at-change)"' plan.json
+	json_has "$faults: the plan has no generator" "all(.faults[]; .kind != \"${faults%%:*}\")" plan.json
 	capture simrun -c raft.json -plan plan.json
 	equal "$faults: the plan gives the same run" "$(hash_line)" "$chosen"
 done

@@ -11,7 +11,7 @@ for i in $(seq 20); do python3 -S -c pass; done
 END
 answers 0 'a program that starts for each operation is named' \
 	'^slow: [0-9]+% .* python3, which starts up to 20 times in a run' simrun hunt -fault-counts -runs 1 sh clients.sh
-silent "without a history, the starter's client is not advised" 'simrun init'
+silent 'without a history, no built-in client is advised' '-targets redis://'
 answers 0 'it is for a command that starts for each operation' '^slow: .* python3, .* -targets redis://, .* or http://$' \
 	simrun hunt -fault-counts -runs 2 simrun workload ids -for 1s -generate 'python3 -S -c "import os; print(os.getpid())"'
 
@@ -27,7 +27,7 @@ await $! grep -q outlasts endless
 kill $!
 wait
 says 'a first run that does not end is reported' 'the run without faults outlasts -for' endless
-silent 'without advice of a longer hunt' 'should allow' endless
+silent 'without advice of a longer hunt' '^little was tested: ' endless
 
 cat >restart.sh <<'END'
 SIMRUN_NODE=a sh -c 'echo >>starts; exec sleep 99' &

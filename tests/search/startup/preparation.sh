@@ -26,7 +26,7 @@ answers 0 'it is the run with faults_after_setup' "hash $(jq -r .determinism_has
 first_run 'with faults_after_setup' 1 true "simrun workload $arguments" -c setup.json
 first_run 'in a second script' 2 true "simrun setup-complete; sh \"\${0%/*}/load.sh\""
 first_run 'a workload that is not reached' 1 false 'true || simrun workload'
-silent 'leaves no warning' 'no program reported'
+json_has 'leaves no warning and no gap' '.verdict == "pass" and .warnings + .gaps + [] == []' .simrun/hunt-1-1/result.json
 capture simrun hunt -j 1 -runs 1 -json runs.json sh -c 'exit 3; simrun workload'
 equal 'a failure before it keeps its class' "$(jq -r '.class // empty' runs.json | head -n 1)" exit
 done_testing

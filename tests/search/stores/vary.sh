@@ -29,8 +29,8 @@ answers 2 'that value is a gap' 'no run with ENGINE=none reached a verdict' \
 # ---- a find ----
 varied=(-vary 'SNAPSHOT_EVERY=100,5' -vary 'COLOUR=red,blue')
 answers 1 'a find says what it needs' 'fails with SNAPSHOT_EVERY=5, but not' "${hunt[@]}" -runs 30 -until-fail "${varied[@]}" ./store.sh
-silent 'and not what it merely had' 'needs COLOUR'
 dir=$(found)
+equal 'and not what it merely had' "$(jq -c 'map(.places // empty) | add' "$dir/cause.json")" '["SNAPSHOT_EVERY=5"]'
 answers 1 'it replays' '^  values: SNAPSHOT_EVERY=5 COLOUR=red$' simrun replay "$dir"
 mkdir known && capture simrun pin "$dir" known/bug.pin.json
 equal 'a pin has the values' "$(jq -c '.env | sort' known/bug.pin.json)" '["COLOUR=red","SNAPSHOT_EVERY=5"]'

@@ -340,7 +340,7 @@ part_deadlines() {
 	timed './pool cycle'
 	add_member '"guessed_hangs": "warn"'
 	fails_with 'a cycle still fails' '^deadlock: ' "${run[@]}" -c timed.json
-	silent 'and is no guess' guess
+	json_has 'and is no guess' '.class == "deadlock" and (has("guessed_hang") | not)' .simrun/seed-1/result.json
 	timed "$py locks_in_handler" "$ticker" -w "$py ask"
 	add_member '"liveness": {"within": "5s"}'
 	fails_with 'a missed deadline' '^liveness: w did not finish' "${run[@]}" -c timed.json
@@ -470,9 +470,14 @@ part_tasks() {
 	failed_with 'they are no deadlock' '^idle: '
 }
 
+# Prints the condition that a result has a gap, because simrun cannot read WHAT in the node n1.
+cannot_read() { # WHAT
+	echo "any(.gaps[]; .name == \"unreadable-runtime\" and (.subject | test(\"^n1: .*$1\")))"
+}
+
 # The default Python, whose library waits in other ways than Debian's.
 part_python() {
-	local py='python3 -BS newer.py' unreadable='cannot read the frames of this build of Python' kind
+	local py='python3 -BS newer.py' kind
 	have 'the default Python' python3 || return 0
 	cp "$programs/newer.py" "$programs/tasks.py" .
 	ends_stuck 'two locks beside serve_forever()' "$py opposite_locks serve"
@@ -484,7 +489,8 @@ part_python() {
 	ends_well 'a server with an idle pool of processes' "$py idle_pool"
 	for kind in old_release future_release moved_fields; do
 		timed "$py $kind opposite_locks serve"
-		answers 2 "$kind: a deadlock cannot be ruled out" "incomplete in n1: simrun $unreadable" "${run[@]}" -c timed.json
+		reports_json 2 "$kind: a deadlock cannot be ruled out" "$(cannot_read 'the frames of this build of Python')" \
+			"${run[@]}" -c timed.json
 	done
 	exits 0 'that gap can be accepted' "${run[@]}" -accept unreadable-runtime -c timed.json
 	ends_well 'a running process needs no frames' "$py future_release keep_running"
@@ -561,8 +567,7 @@ part_node() {
 
 is_unreadable() { # NAME WHAT COMMAND
 	timed "$3"
-	answers 2 "Go: $1" "not tested: the check for deadlocks .* n1: simrun cannot read $2 .* -accept unreadable-runtime" \
-		"${run[@]}" -c timed.json
+	reports_json 2 "Go: $1" "$(cannot_read "$2")" "${run[@]}" -c timed.json
 }
 
 # Newer releases of Go link to the runtime's variables only with an option.

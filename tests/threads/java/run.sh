@@ -76,9 +76,8 @@ have_modern() { # NAME
 # Runs the JVM as a node for 3 s. Prints the status, and the line of a deadlock or the gap.
 for_duration() { # ARGUMENT...
 	jq -n '{duration: "3s", nodes: [{name: "bank", cmd: $ARGS.positional}]}' --args -- "${java[@]}" "$@" >bank.json
-	capture simrun -faults none -c bank.json
-	echo "$?$(sed -nE 's/^(FAIL|UNKNOWN) .* (deadlock) in .*\((Virtual.java:[0-9]+)\)$/ \2 \3/p; s/.*-accept (unreadable-runtime)$/ \1/p' \
-		"$out_file" | uniq)"
+	capture simrun -faults none -json "$work/run.json" -c bank.json
+	echo "$?$(jq -j '(.symptoms[0] | select(.source == "deadlock") | " deadlock \(.location)"), " \(.gaps[]?.name)"' "$work/run.json")"
 }
 
 # Checks that the JVM's virtual threads deadlock at the line of the monitors.
@@ -87,7 +86,7 @@ monitors_deadlock() { # NAME ARGUMENT...
 }
 
 virtual_threads() {
-	local monitors kind
+	local monitors kind in_transfer
 	have_modern 'virtual threads' || return 0
 	monitors=$(line_of modern/Virtual.java 'the deadlock of monitors')
 	monitors_deadlock 'a cycle of virtual threads is a deadlock, although the node still runs' Virtual monitors
@@ -95,12 +94,11 @@ virtual_threads() {
 		equal "so is a cycle of $kind" "$(for_duration Virtual "$kind")" "1 deadlock $(line_of modern/Virtual.java 'the deadlock of locks')"
 	done
 	equal 'unless an interrupt can end it' "$(for_duration Virtual interruptible-locks)" 0
-	answers 1 "a plain run names the line in an executor's thread" "deadlock in Virtual\\.transfer \\($monitors\\)" \
-		simrun "${java[@]}" Virtual executor
-	answers 1 'the timer of ExecutorService.close() hides no deadlock' "deadlock in Virtual\\.transfer \\($monitors\\)" \
-		simrun "${java[@]}" Virtual pool
+	in_transfer=".symptoms[0] | [.source, .function, .location] == [\"deadlock\", \"Virtual.transfer\", \"$monitors\"]"
+	reports_json 1 "a plain run names the line in an executor's thread" "$in_transfer" simrun "${java[@]}" Virtual executor
+	reports_json 1 'the timer of ExecutorService.close() hides no deadlock' "$in_transfer" simrun "${java[@]}" Virtual pool
 	equal 'an idle server with virtual threads passes' "$(for_duration Virtual server)" 0
-	silent 'without a warning' ^warning
+	json_has 'without a warning' '.verdict == "pass" and .warnings + [] == []' "$work/run.json"
 }
 
 # The layouts of objects and frames differ with these options.
@@ -207,8 +205,8 @@ libraries() {
 	local path=$work/classes:$junit:/usr/share/java/commons-lang3.jar:/usr/share/java/commons-io.jar
 	have 'real libraries' "$junit" /usr/share/java/commons-{lang3,io}.jar || return 0
 	answers 0 'the JVM verifies the rewritten classes of real libraries' 'linked [0-9]{3,} classes' \
-		simrun -v -runtime-hooks on "${java[0]}" -cp "$path" LinkAll
-	silent 'no class is left out' 'no switch points'
+		simrun -v -json "$work/run.json" -runtime-hooks on "${java[0]}" -cp "$path" LinkAll
+	json_has 'no class is left out' '.verdict == "pass" and .warnings + [] == []' "$work/run.json"
 }
 
 under_junit() {

@@ -94,10 +94,8 @@ hunts() {
 	answers 1 'a hunt finds two deadlocks' '^failure 2 of 2' simrun hunt -q -j 1 -runs 25 -shrink 0 "$python" stuck.py either
 	says 'one in transfer' '^failure .*deadlock in transfer \(stuck\.py:11\)'
 	says 'one in archive' '^failure .*deadlock in archive \(stuck\.py:17\)'
-	silent 'it uses no watchpoints' watchpoints
 	answers 0 'a branch of a snapshot equals a whole run' '^simrun: snapshots: [1-9]' \
 		simrun hunt -fault-counts -q -j 1 -runs 10 -sched random -cpus 2 -check -snapshots stats "$python" stuck.py busy
-	silent 'it lists no native libraries as untested' 'aimed switches in the native libraries'
 	answers 1 '-switch auto has the same sites' "$lost" simrun -seeds 1-40 -until-fail -switch auto "$python" account.py
 	answers 1 'a shrink names both sides' 'meanwhile writes self\.balance in Account\.deposit \(account\.py:15\)' \
 		simrun shrink "$(sed -n 's/^FAIL seed \([0-9]*\) .*/\1/p' "$out_file" | head -n 1)"

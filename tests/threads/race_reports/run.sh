@@ -146,7 +146,7 @@ lock_taken_twice() {
 	answers 1 'an eviction between check and read fails' 'no entry found' simrun -seed 3 -sched random \
 		-switch at=start,thread=4,hold=1ms -switch "at=evict.rs:$(line_of evict.rs read),hold=5ms" ./evict
 	answers 1 'the eviction is named' "meanwhile .* \(evict.rs:$(line_of evict.rs evict)\)" simrun shrink seed-3
-	silent 'the second lock does not get the line of the first' "before it locks .* in line $(line_of evict.rs check)"
+	cause_has 'the second lock does not get the line of the first' ".details.parked.line == $(line_of evict.rs read)" .simrun/seed-3.shrunk
 	equal 'the switch that luck made needless stays' "$(jq -r '[.config.switches[].at] | join(" ")' .simrun/seed-3.shrunk/run.json)" 'start code'
 }
 

@@ -30,6 +30,7 @@ waits() { # NAME COMMAND...
 	begin "$name" || return 0
 	"$simrun" -timeout 4m -keep "$@" >../run 2>&1
 	clean "$name: ends" "$(ended ../run)"
+	[ "$name" != flag ] || says "$name: gives way" 'gives way' .simrun/seed-1/trace.jsonl
 	first=$(last_hash ../run)
 	"$simrun" replay seed-1 >../replayed 2>&1
 	clean "$name: replay" "$(as_first ../replayed)"
@@ -59,7 +60,7 @@ computes() {
 		if grep -q 'restarts: a thread spins' ../long; then break; fi
 	done
 	clean 'compute: for long' "$(ended ../long; grep -q 'restarts: a thread spins' ../long || show ../long)"
-	silent 'compute: never gives way' 'gives way' ../long
+	silent 'compute: never gives way' 'gives way' .simrun/seed-1/trace.jsonl
 	forget_stored_sites
 	answers 0 'compute: a slower machine replays it' 'the same run as recorded' "$simrun" replay seed-1
 	silent 'compute: without a new place' 'restarts'
