@@ -118,7 +118,7 @@ cp "$top/tests/check.sh" tree/tests
 cp "$top"/tests/lib/{tap,parts}.sh tree/tests/lib
 cp "$top"/tools/{lint_new,readme_command}.sh tree/tools
 printf 'a\tknown # SKIP*\tthe reason\n' >tree/tests/allowed-skips.tsv
-runner=(env -u FAIL_ON_SKIP -u LIMIT JOBS=2)
+runner=(env -u FAIL_ON_SKIP -u LEAVE_TO_SOAK -u LIMIT JOBS=2)
 suite() { # NAME STATUS COUNTS COMMAND [VARIABLE=VALUE]
 	printf 'check\ta\t%s\nsoak\tb\tfalse\n' "$4" >tree/tests/suites.tsv
 	prints "runner: $1" "$2" "*"$'\n'"$3" "${runner[@]}" "${@:5}" tree/tests/check.sh
@@ -183,6 +183,10 @@ echo new >tree/build/libsimrun.a
 soak 'starts again after a change of simrun' 0 '2 passed, 0 failed, 1 skipped' abc
 echo '9 60 30' >tree/build/soak/b.time
 prints 'runner: lists the costs' 0 '# *90 CPU s  soak b*# 1.5 CPU minutes in 3 suites' tree/tests/check.sh -costs soak
+printf 'check-long\t%s\techo 1..1; echo ok 1%s\n' cheap '' costly $'\t# left to soak' >tree/tests/suites.tsv
+prints 'runner: a row that is left to soak stays in its tier' 0 $'*\n2 passed, *' "${runner[@]}" tree/tests/check.sh -tier check-long
+prints 'runner: CI leaves it out' 0 $'# cheap: *\n1 passed, *' "${runner[@]}" LEAVE_TO_SOAK=1 tree/tests/check.sh -tier check-long
+prints 'runner: soak runs it' 0 $'# check-long-costly: *\n1 passed, *' "${runner[@]}" tree/tests/check.sh -tier soak
 prints 'every system has a row in check-systems, and no other' 0 '' diff \
 	<(cd "$top/examples/systems" && dirname -- */simrun.json | sort) \
 	<(sed -n 's|^check-systems\t.*examples/systems/check.sh ||p' "$top/tests/suites.tsv" | sort)
