@@ -314,6 +314,7 @@ class Cost:
     searching_seconds: float = (
         0  # the part of a metered hunt's cost that its numbered runs have, with their repetitions
     )
+    cpu_seconds: float = 0  # the CPU time of a metered search's runs
     cut_runs: int = 0  # the runs of a metered search that reached a wall-clock limit
 
     def timeouts(self) -> list[float]:
@@ -324,6 +325,7 @@ class Cost:
     def note_metered(self, runs: list[Json]) -> None:
         self.metered_runs = runs
         self.searching_seconds = sum(run["cost_us"] for run in runs if run["searches"]) / 1e6
+        self.cpu_seconds = sum(run["cpu_us"] for run in runs) / 1e6
         self.cut_runs = sum(run["reached_limit_s"] > 0 for run in runs)
 
     def note_stored(self, work: Path) -> None:

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures bench/results/README.md with one binary on this machine, and writes its tables.
+"""Measures bench/results/README.md with one build on this machine, and writes its tables.
 
 The scoreboard stores each search, so a later call makes only the missing ones. The page needs them all.
 """
@@ -54,7 +54,7 @@ def stored_speed(binary: Path) -> Json:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     add = parser.add_argument
-    add("binary", nargs="?", type=Path, default=ROOT / "build/simrun-debug", help="default: build/simrun-debug")
+    add("build", nargs="?", type=Path, default=ROOT / "build", help="a folder with simrun-metered and simrun-debug")
     add("--jobs", type=int, default=2, help="searches at a time; default 2")
     add("--only", action="append", choices=[*SETS, "speed"], help="measure this, and write nothing; may be repeated")
     args = parser.parse_args()
@@ -65,17 +65,19 @@ def parse_arguments() -> argparse.Namespace:
 
 def main() -> None:
     args = parse_arguments()
-    binary = args.binary.resolve()
-    if not binary.is_file() or b"SIMRUN_DEBUG_PARTS" not in binary.read_bytes():
-        raise CannotMeasure(f"{args.binary}: expected the debug build; run make build/simrun-debug")
-    sets = [SearchSet(name, str(binary)) for name in args.only or SETS if name in SETS]
+    metered, binary = (args.build.resolve() / name for name in ("simrun-metered", "simrun-debug"))
+    if not (metered.is_file() and binary.is_file()):
+        raise CannotMeasure(f"{args.build}: a binary is missing; run make build/simrun-metered build/simrun-debug")
+    version, other = (subprocess.check_output([own, "-version"], text=True).split()[1] for own in (binary, metered))
+    if version != other:
+        raise CannotMeasure(f"{args.build}: the binaries are of {version} and {other}; build both again")
+    sets = [SearchSet(name, str(metered), str(binary)) for name in args.only or SETS if name in SETS]
     run_commands([own.command(row) for own in sets for row in own.missing()], args.jobs)
     if missing := [row.name for own in sets for row in own.missing()]:
         hint = "bench/scoreboard/run.py --all --reserved --rows NAME says why"
         raise CannotMeasure(f"no result for {', '.join(missing)}; {hint}")
     speed = stored_speed(binary) if not args.only or "speed" in args.only else {}
     if not args.only:
-        version = subprocess.check_output([binary, "-version"], text=True).split()[1]
         searches = {own.name: [search for row in own.rows for search in own.stored(row)] for own in sets}
         tables = all_tables(version, searches, speed)
         generators = fill(GENERATORS_PAGE.read_text(), {"generators": tables.pop("generators")})

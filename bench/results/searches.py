@@ -13,30 +13,34 @@ from bench.scoreboard.rows import Row
 from bench.scoreboard.scores import Score, score_bug
 
 SHORT_SECONDS = 45
+# No search with these seeds has filled a pool, selected a mutant or guided the design of the search.
+SEEDS = (101, 102, 103)
 FIXED = "|".join(f"{bug.name}-fixed" for bug in read_bugs())
 SAFE = "safe$|^(git|sqlite-wal|sqlite-delete|redis-aof|redis-acl|nats-sync|mosquitto)$"
 LAST = "^(raftlet|dragonboat|caspaxos)-(?!correct$)"
 # A control is limited by its runs, so that a slow machine cannot hide a failure. The cap only ends a stuck hunt.
-CONTROLS = "--family controls --seeds 1 --runs 60 --cap 3600"
+CONTROLS = f"--family controls --seed {SEEDS[0]} --runs 60 --cap 3600"
 
 # In the order of their measurement. A set whose name begins with "reserved" has only such rows.
 SETS = {
-    "tuning pool": f"--family pool --seeds 2 --cap {SHORT_SECONDS}",
-    "reserved pool": "--family pool --reserved --seeds 1 --cap 600",
+    "tuning pool": f"--family pool --cap {SHORT_SECONDS}",
+    "reserved pool": "--family pool --reserved --cap 90",
     "fixed versions": f"{CONTROLS} --rows '{FIXED}'",
     "safe settings": f"{CONTROLS} --rows '{SAFE}'",
     "libraries without a mutant": f"{CONTROLS} --rows unmutated$",
     "stores without a planted bug": f"{CONTROLS} --rows correct$",
-    "last": f"--reserved --seeds 2 --unexplained --rows '{LAST}'",
-    "stores": f"--family stores --seeds 1 --cap {SHORT_SECONDS}",
-    "applications": "--family applications --seeds 1 --runs 1000 --cap 20",
-    "reserved flaky": "--family flaky --reserved --seeds 1 --cap 15 --beside loops",
-    "mutants": "--family mutants --reserved --seeds 1 --unexplained --beside dense",
+    "last": f"--reserved --cap {SHORT_SECONDS} --rows '{LAST}'",
+    "stores": f"--family stores --cap {SHORT_SECONDS}",
+    "applications": "--family applications --runs 1000 --cap 20",
+    "reserved flaky": "--family flaky --reserved --cap 15 --beside loops",
+    "mutants": "--family mutants --reserved --unexplained --beside dense",
     # For the generators. Under -vary, their log numbers the runs of each combination of values apart.
-    "usual values": "--family pool --usual --seeds 1 --cap 20 --rows 'kyotocabinet|nebari|unqlite'",
-    "races": "--family races --seeds 1 --cap 2 --unexplained",
+    "usual values": "--family pool --usual --cap 20 --rows 'kyotocabinet|nebari|unqlite'",
+    "races": "--family races --cap 2 --unexplained",
     "workloads": f"{CONTROLS} --rows workload$",
 }
+# These sets have CPU time instead of cost. The meter cannot follow simrun flaky, and the workloads give the speed.
+UNMETERED = {"reserved flaky", "workloads"}
 
 
 @dataclass
@@ -48,6 +52,11 @@ class Search:
     parts: Parts
     load: float
 
+    @property
+    def cpu_seconds(self) -> float:
+        """Returns the CPU time of the search, without that of shrinking a library's finds afterwards."""
+        return self.cost.cpu_seconds or self.cost.seconds
+
     def scores(self, cap: float = 0) -> dict[str, Score]:
         """By bug. A lower cap gives what the search had shown by then."""
         library, cap = self.row.library, cap or self.row.cap
@@ -56,9 +65,11 @@ class Search:
 
 
 class SearchSet:
-    def __init__(self, name: str, binary: str) -> None:
+    def __init__(self, name: str, metered: str, debug: str) -> None:
         self.name = name
-        self.words = [shlex.quote(binary), "--all", *shlex.split(SETS[name])]
+        self.words = [shlex.quote(debug if name in UNMETERED else metered), "--all", *shlex.split(SETS[name])]
+        if "--seed" not in self.words:
+            self.words += [f"--seed={seed}" for seed in SEEDS]
         self.args = scoreboard.parse_arguments([*self.words, "--table"])
         self.contenders = scoreboard.read_contenders(self.args)
         rows = scoreboard.select_rows(self.args)
@@ -69,10 +80,10 @@ class SearchSet:
 
     def stored(self, row: Row) -> Iterator[Search]:
         for who in self.contenders:
-            for seed in range(1, row.seeds + 1):
+            for seed in self.args.seed:
                 if stored := scoreboard.stored_search(row, who, seed, self.args):
                     parts = {part: Share(*share) for part, share in stored["parts"].items()}
                     yield Search(row, seed, who.search, Cost(**stored["cost"]), parts, stored["load"])
 
     def missing(self) -> list[Row]:
-        return [row for row in self.rows if len(list(self.stored(row))) < row.seeds * len(self.contenders)]
+        return [row for row in self.rows if len(list(self.stored(row))) < len(self.args.seed) * len(self.contenders)]

@@ -6,11 +6,11 @@ from statistics import median
 
 from bench.jobs.measure import jobs_table
 from bench.measuring import CannotMeasure, Json, machine
-from bench.results.searches import SHORT_SECONDS, Search
+from bench.results.searches import SHORT_SECONDS, UNMETERED, Search
 from bench.results.speed import LOOPS
 from bench.scoreboard.libraries import ALL_LABELS
 from bench.scoreboard.parts import Share, add_up
-from bench.scoreboard.scores import Score, markdown, ratio, score_control
+from bench.scoreboard.scores import Column, markdown, ratio, score_control
 
 TABLE = re.compile(r"^(<!-- table: ([\w ]+) -->\n).*?^(?=<!-- end -->$)", re.MULTILINE | re.DOTALL)
 HUNTS = {
@@ -26,11 +26,20 @@ def listed(names: list[str]) -> str:
     return ", ".join(f"`{name}`" for name in sorted(names)) or "none"
 
 
-def scores_of(searches: list[Search], cap: float = 0) -> dict[str, Score]:
-    return {name: score for search in searches for name, score in search.scores(cap).items()}
+def by_seed(searches: list[Search]) -> dict[int, list[Search]]:
+    return {seed: [s for s in searches if s.seed == seed] for seed in sorted({search.seed for search in searches})}
 
 
-def totals(scores: dict[str, Score]) -> list[int]:
+def scores_of(searches: list[Search], cap: float = 0) -> Column:
+    return {(name, search.seed): score for search in searches for name, score in search.scores(cap).items()}
+
+
+def only_with_posix(searches: list[Search], cap: float = 0) -> int:
+    """Returns how many of the explained bugs no real file system shows."""
+    return sum(s.scores(cap)[name].is_good for s in searches for name in s.row.posix_bugs if name in s.row.bug_names)
+
+
+def totals(scores: Column) -> list[int]:
     """The bugs, those shown, and those explained."""
     own = scores.values()
     return [len(own), sum(s.failed_seconds is not None for s in own), sum(s.is_good for s in own)]
@@ -38,50 +47,68 @@ def totals(scores: dict[str, Score]) -> list[int]:
 
 def measurement(version: str, sets: Sets, speed: Json) -> str:
     searches = [search for own in sets.values() for search in own]
-    seconds = speed["seconds"] + sum(search.cost.seconds + search.cost.later_seconds for search in searches)
+    seconds = speed["seconds"] + sum(search.cpu_seconds + search.cost.later_seconds for search in searches)
     line: list[object] = [version, machine(), round(seconds / 60), f"{median(s.load for s in searches):.1f}"]
     return markdown(["Version and commit", "Machine", "CPU minutes", "Median load average"], [line])
 
 
+def cost_and_time(sets: Sets) -> str:
+    """Returns the table that compares the cost of each set's searches with their CPU time."""
+    lines: Lines = []
+    for title, searches in sets.items():
+        if title not in UNMETERED:
+            cost, time = sum(s.cost.seconds for s in searches), sum(s.cpu_seconds for s in searches)
+            lines.append([title, len(searches), round(cost), round(time), f"{time / cost:.2f}"])
+    return markdown(["Set", "Searches", "Seconds of cost", "CPU seconds", "CPU time / cost"], lines)
+
+
 def libraries(readings: list[tuple[str, list[Search], float]]) -> str:
-    """A reading is a title, its searches, and the CPU time at which they are read; 0 is their end."""
+    """A reading is a title, its searches, and the cost at which they are read; 0 is their end."""
     kinds = ALL_LABELS[1:]
     lines: Lines = []
     for title, searches, seconds in readings:
-        for seed in sorted({search.seed for search in searches}):
-            own, cap = [search for search in searches if search.seed == seed], seconds or searches[0].row.cap
+        cap = seconds or searches[0].row.cap
+        for seed, own in by_seed(searches).items():
             labels = [label for s in own if s.row.library for label in s.row.library.labels(s.cost, cap)]
-            lines.append([title, f"{cap:g}", seed, *totals(scores_of(own, cap)), len(labels)])
-            lines[-1] += map(labels.count, kinds)
-    heading = ["Stores", "CPU seconds each", "Seed", "Bugs", "Shown", "Explained", "Finds"]
+            lines.append([title, f"{cap:g}", seed, *totals(scores_of(own, cap)), only_with_posix(own, cap)])
+            lines[-1] += [len(labels), *map(labels.count, kinds)]
+    heading = ["Stores", "Seconds each", "Seed", "Bugs", "Shown", "Explained", "Of those, only with posix", "Finds"]
     return markdown([*heading, *(kind.capitalize() for kind in kinds)], lines)
 
 
 def misses(searches: list[Search]) -> str:
-    scores = scores_of(searches)
-    missed = [name for name, score in scores.items() if score.failed_seconds is None]
-    unexplained = [name for name, score in scores.items() if not score.is_good and name not in missed]
-    return f"\nMissed: {listed(missed)}.\n" + f"\nShown, but not explained: {listed(unexplained)}.\n" * bool(
-        unexplained
-    )
+    """Returns a paragraph for the bugs that no seed shows, and one for those that are shown but never explained."""
+    scores = scores_of(searches).items()
+    shown = {name for (name, _), score in scores if score.failed_seconds is not None}
+    missed = {name for (name, _), _ in scores} - shown
+    unexplained = shown - {name for (name, _), score in scores if score.is_good}
+    text = f"\nMissed with every seed: {listed([*missed])}.\n"
+    return text + (f"\nShown, but never explained: {listed([*unexplained])}.\n" if unexplained else "")
 
 
 def applications(searches: list[Search]) -> str:
-    scores = scores_of(searches)
     caps = (5, 10, searches[0].row.cap)
-    lines: Lines = [[f"{cap:g}", len(scores), totals(scores_of(searches, cap))[2]] for cap in caps]
-    missed = [name for name, score in scores.items() if not score.is_good]
-    return markdown(["CPU seconds each", "Bugs", "Explained"], lines) + f"\nMissed: {listed(missed)}.\n"
+    lines: Lines = [
+        [seed, len(own), *(totals(scores_of(own, cap))[2] for cap in caps)] for seed, own in by_seed(searches).items()
+    ]
+    return markdown(["Seed", "Bugs", *(f"Explained in {cap:g} s" for cap in caps)], lines) + misses(searches)
 
 
 def flaky(searches: list[Search]) -> str:
-    hunts, loops = (scores_of([search for search in searches if search.kind == kind]) for kind in ("hunt", "loops"))
-    lines: Lines = []
-    for name, hunt in sorted(hunts.items()):
-        times = hunt.failed_seconds, hunt.seconds if hunt.is_good else None, loops[name].failed_seconds
-        lines.append([f"`{name}`", *("missed" if seconds is None else f"{seconds:.2f}" for seconds in times)])
-    lines.append([f"**Tests, of {len(hunts)}**", *totals(hunts)[1:], totals(loops)[1]])
-    return markdown(["Test", "simrun: fails", "simrun: explained", "Loops: fail"], lines)
+    """Returns the table of flaky tests. It counts the searches of each test, and gives their median CPU time."""
+
+    def line(title: str, own: list[Search]) -> list[object]:
+        hunts, loops = (scores_of([search for search in own if search.kind == kind]) for kind in ("hunt", "loops"))
+        cells: list[object] = [title, *totals(hunts), totals(loops)[1]]
+        for scores in (hunts, loops):
+            times = [score.failed_seconds for score in scores.values() if score.failed_seconds is not None]
+            cells.append(f"{median(times):.1f}" if times else "")
+        return cells
+
+    names = sorted({search.row.name for search in searches})
+    lines = [line(f"`{name}`", [search for search in searches if search.row.name == name]) for name in names]
+    heading = ["Test", "Searches", "simrun: fails", "simrun: explained", "Loops: fail"]
+    return markdown([*heading, "simrun: seconds", "Loops: seconds"], [*lines, line("**All**", searches)])
 
 
 def controls(sets: Sets) -> str:
@@ -102,27 +129,25 @@ def last_bugs(searches: list[Search]) -> str:
     """Returns the table of the systems with one bug left. It names no reserved bug, so that none guides the search."""
     lines: Lines = []
     for title, reserved in (("reserved", True), ("tuning", False)):
-        for seed in sorted({search.seed for search in searches}):
-            own = scores_of([s for s in searches if s.row.reserved == reserved and s.seed == seed]).values()
-            shown = sorted(score.seconds for score in own if score.is_good)
+        for seed, own in by_seed([search for search in searches if search.row.reserved == reserved]).items():
+            scores = scores_of(own)
+            shown = sorted(score.failed_seconds for score in scores.values() if score.failed_seconds is not None)
             times = [f"{seconds:.0f}" for seconds in (shown[0], shown[-1])] if shown else ["", ""]
-            lines.append([title, seed, len(own), len(shown), *times])
-    return markdown(["Bugs", "Seed", "Hunts", "Shown", "CPU seconds, from", "to"], lines)
+            lines.append([title, seed, *totals(scores), only_with_posix(own), *times])
+    heading = ["Bugs", "Seed", "Hunts", "Shown", "Explained", "Of those, only with posix"]
+    return markdown([*heading, "Seconds, from", "to"], lines)
 
 
 def mutants(searches: list[Search]) -> str:
     lines: Lines = []
     for title, reserved in (("reserved", True), ("tuning", False)):
         own = [search for search in searches if search.row.reserved == reserved]
-        hunts, sweeps = (
-            {(s.row.name, s.seed): s.scores()[s.row.name] for s in own if s.kind == kind}
-            for kind in ("unexplained", "dense")
-        )
+        hunts, sweeps = (scores_of([s for s in own if s.kind == kind]) for kind in ("unexplained", "dense"))
         time = ratio(sweeps, hunts, sorted({search.row.name for search in own}), lambda score: score.seconds)
         assert time and time.interval
         found = (sum(score.is_good for score in column.values()) for column in (hunts, sweeps))
         lines.append([title, len(hunts), *found, *(f"{value:.2f}" for value in (time.mean, *time.interval))])
-    heading = ["Mutants", "Searches", "Hunt: found", "Sweep: found", "Sweep's CPU time, as a ratio"]
+    heading = ["Mutants", "Searches", "Hunt: found", "Sweep: found", "Sweep's cost, as a ratio"]
     return markdown([*heading, "95 % interval, from", "to"], lines)
 
 
@@ -181,6 +206,7 @@ def all_tables(version: str, sets: Sets, speed: Json) -> dict[str, str]:
     families |= {name.title(): sets[name] for name in ("applications", "mutants", "races")}
     return speed_tables(version, speed) | {
         "measurement": measurement(version, sets, speed),
+        "cost": cost_and_time(sets),
         "pool": libraries([("reserved", reserved, SHORT_SECONDS), ("reserved", reserved, 0), ("tuning", tuning, 0)]),
         "last": last_bugs(sets["last"]),
         "stores": libraries([("old releases", stores, 0)]) + misses(stores),

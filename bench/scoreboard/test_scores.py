@@ -191,9 +191,9 @@ def page():
 
     yield "a table is replaced", filled(a="new\n"), "text\n<!-- table: a -->\n\nnew\n\n<!-- end -->\n"
     yield "none stays, and none is left out", [filled(), filled(a="", b="")], [None, None]
-    sets = [SearchSet(name, __file__) for name in SETS]
+    sets = [SearchSet(name, __file__, __file__) for name in SETS]
     timed = [(row, own) for own in sets for row in own.rows if row.family != "controls"]
-    seconds = sum(row.cap * row.seeds * len(own.contenders) for row, own in timed)
+    seconds = sum(row.cap * len(own.args.seed) * len(own.contenders) for row, own in timed)
     yield "the caps of the searches for bugs add up to less than three hours", seconds < 3 * 3600, True
     controls = [row for own in sets for row in own.rows if row.family == "controls"]
     yield "each control has at least 60 runs", min(row.runs for row in controls) >= 60, True
@@ -247,8 +247,12 @@ def libraries():
     totals = [tables.totals(tables.scores_of(searches, cap)) for cap in (30, 45, 60)]
     yield "failing and explaining count apart", totals, [[2, 0, 0], [2, 1, 0], [2, 1, 1]]
     lines = tables.libraries([("db", searches, 30)]).splitlines()[2:]
-    yield "an early reading lacks later finds", lines, ["| db | 30 | 1 | 2 |" + " 0 |" * 8]
-    yield "the misses are named", tables.misses(searches), "\nMissed: `mended`.\n"
+    yield "an early reading lacks later finds", lines, ["| db | 30 | 1 | 2 |" + " 0 |" * 9]
+    yield "the misses are named", tables.misses(searches), "\nMissed with every seed: `mended`.\n"
+    empty = Search(row, 2, "hunt", Cost(30, 60), {}, 0)
+    yield "a bug that one seed finds is no miss", tables.misses([*searches, empty]), tables.misses(searches)
+    row.posix_bugs = ["torn"]
+    yield "a bug that needs posix is counted apart", [tables.only_with_posix([s]) for s in (*searches, empty)], [1, 0]
     lines = tables.generators({"Stores": searches}).splitlines()[2:]
     yield "a find's generators get credit", lines, ["| `load` | 0 | 1 | 0 | 0.0 |", "| `tour` | 1 | 0 | 30 | 2.0 |"]
     row.reserved = True
