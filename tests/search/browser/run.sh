@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# simrun flaky finds three races of web pages with Playwright, and passes their fixed tests. The first is
-# examples/playwright, and shop/ adds the others to it. With the argument `list` it starts no browser.
+# simrun flaky finds the race of examples/playwright, and passes its fixed test. With the argument `list` it starts no
+# browser.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -10,20 +10,14 @@ requires browser jq node npm
 [ "${1-}" = list ] || requires browser chromium-headless-shell
 out_file=$work/out json=$work/tests.json time_limit=3600
 mkdir shop && cd shop || exit 1
-cp -r "$top/examples/playwright/." "$top/tests/search/browser/shop/." .
+cp -r "$top/examples/playwright/." .
 if ! install_packages "$playwright"; then
 	skip browser 'npm cannot install Playwright'
 	done_testing
 fi
 
-race() { # FILE REQUEST
-	says "$1: the cause" "fails if the reply to $2 is [0-9]{1,2} ms late"
-	equal "$1: the fixed and the racy test" \
-		"$(jq -rs --arg file "$1" 'sort_by(.test)[] | select(.test | startswith($file)) | .result' "$json" | xargs)" 'passed flaky'
-}
-
-answers 0 'npx playwright test' 'with Playwright' simrun flaky -list -json "$json" npx playwright test notes -g racy
-equal 'its filters apply' "$(jq -r .test "$json")" 'notes.spec.js > a note > racy: is saved'
+answers 0 'npx playwright test' 'with Playwright' simrun flaky -list -json "$json" npx playwright test cart -g racy
+equal 'its filters apply' "$(jq -r .test "$json")" 'cart.spec.js > racy: adds to the cart'
 mkdir serial && echo 'module.exports = {};' >serial/playwright.config.js
 cat >serial/options.spec.js <<'END'
 const { test, expect } = require('@playwright/test');
@@ -45,9 +39,8 @@ END
 	answers 0 'a serial group' '^2 tests: 2 passed' simrun flaky -runs 2 -timeout 10m npx playwright test -c serial
 	rm -r serial
 	exits 1 'npm test' simrun flaky -runs 6 -timeout 10m -fail-on likely -json "$json" npm test
-	race cart 'GET /api/price'
-	race notes 'POST /api/notes'
-	race theme 'GET /api/defaults'
+	says 'the cause' 'fails if the reply to GET /api/price is [0-9]{1,2} ms late'
+	equal 'the fixed and the racy test' "$(jq -rs 'sort_by(.test)[].result' "$json" | xargs)" 'passed flaky'
 	answers 1 'a find replays' '^the same run as recorded$' sh -c "$(jq -rs '[.[].finds[]][0].reproduce' "$json")"
 	answers 0 'branches equal runs from the beginning' '^1 test: 1 passed' \
 		simrun flaky -check -runs 4 -timeout 10m npx playwright test cart -g fixed

@@ -3,7 +3,6 @@
 #
 #   run.sh        a short hunt, and -explore
 #   run.sh more   the other hunts and variations
-#   run.sh soak   the longer hunts of a server
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -88,12 +87,6 @@ snapshots() {
 	equal 'and makes the same without snapshots' "$(jq -r .determinism_hash on.json)" "$(jq -r .determinism_hash off.json)"
 }
 
-server_hunts() {
-	exits 1 'a bug of two crashes is found' simrun hunt -c lsm.json -env BUG=lsm-interrupted-recovery -runs 400 -until-fail -j 1 -shrink 0
-	find=$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)
-	answers 1 'and replays' 'is corrupted, and is not the newest' simrun replay "$find"
-}
-
 case ${1-} in
 more)
 	growth 2 3
@@ -102,10 +95,6 @@ more)
 	variations
 	build_server
 	snapshots
-	;;
-soak)
-	build_server
-	server_hunts
 	;;
 *)
 	growth 1

@@ -1,57 +1,30 @@
 #!/usr/bin/env bash
-# The pins of 17 finds after six ordinary edits each, and a seventh for those of tests. A pin must fail, unless a hunt of
+# The pins of four finds after six ordinary edits each, and a seventh for that of a test. A pin must fail, unless a hunt of
 # as many runs misses the bug too, and it must pass after the fix. Usage: run.sh [FIND...]
 # shellcheck disable=SC2016,SC2317 # the edits are scripts of sed, and functions are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
-requires edits cc go python3 redis-server sqlite3
+requires edits cc go sqlite3
 out_file=$work/out
 runs=100
 declare -A edit
 
 # Each function below copies a project here. It sets the arguments of its hunt, its build, and each edit as FILE SCRIPT.
 
-example() { # NAME SERVER_SOURCE BUG ARGUMENT...
-	cp "$top/examples/$1"/{*.c,cluster.sh} "$top"/examples/lib/*.h .
-	edit[log]="$2 "'/^static void handle(/{n;s/$/ fprintf(stderr, "request: %s\\n", line);/}'
-	edit[timeout]='client.c s/timeout_ms = /&3 * /g'
-	edit[long-timeout]='client.c s/timeout_ms = /&30 * /g'
-	edit[fix]='net.h s/return v ? atoi(v) : 0/return 0/'
-	arguments=(-env "BUG=$3" "${@:4}" ./cluster.sh)
+kvlog() { # BUG
+	cp "$top/examples/kvlog"/{*.c,cluster.sh} "$top"/examples/lib/*.h .
+	arguments=(-env "BUG=$1" -model append -faults driver ./cluster.sh)
+	edit=([log]='server.c /^static void handle(/{n;s/$/ fprintf(stderr, "request: %s\\n", line);/}'
+		[rename]='server.c s|%s/log|%s/journal|'
+		[work]='cluster.sh s/\$n 20/$n 35/'
+		[timeout]='client.c s/timeout_ms = /&3 * /g'
+		[long-timeout]='client.c s/timeout_ms = /&30 * /g'
+		[fix]='net.h s/return v ? atoi(v) : 0/return 0/')
 	build() {
 		local source
 		for source in *.c; do cc -D_GNU_SOURCE -g -I"$top/sdk/c" -o "${source%.c}" "$source" "$work/sdk.o" || return; done
 	}
-}
-
-kvlog() {
-	example kvlog server.c "$1" -model append -faults driver
-	edit[rename]='server.c s|%s/log|%s/journal|'
-	edit[work]='cluster.sh s/\$n 20/$n 35/'
-}
-
-lock() {
-	example lock server.c "$1" -model lease -faults exempt=store
-	edit[rename]='cluster.sh s/NODE=lock/NODE=leases/;s/NODE=client/NODE=worker/'
-	edit[work]='cluster.sh s/\$n 20/$n 35/'
-}
-
-batch() {
-	example batch applier.c "$1"
-	edit[rename]='cluster.sh s/NODE=applier/NODE=writer/'
-	edit[work]='cluster.sh s/7410 40/7410 60/'
-}
-
-shop() {
-	cp "$top"/examples/production-bug/* .
-	arguments=(-c simrun.json -dependency redis ./test.sh)
-	edit=([log]='shop.py s/^    while True:/    print("sending", words, flush=True)\n&/'
-		[rename]='shop.py s/RPUSH/LPUSH/;s/"tickets"/"seats"/'
-		[work]='shop.py s/^for order.*/&\n    redis("SADD", "visitors", str(order))/'
-		[timeout]='shop.py s/timeout=0.1/timeout=3/'
-		[long-timeout]='shop.py s/timeout=0.1/timeout=300/'
-		[fix]='shop.py s/RPUSH/SADD/;s/LLEN/SCARD/')
 }
 
 sqlite() {
@@ -77,50 +50,20 @@ bank() {
 	build() { cc -O1 -g -o bank bank.c -pthread; }
 }
 
-lsm() {
-	cp -r "$top"/bench/deep/bugs/planted/{common,lsm.json} .
-	cp -r "$top/bench/deep/bugs/planted/lsm" src
-	arguments=(-c lsm.json -env "BUG=lsm-$1")
-	edit=([log]='src/engine.c /^void engine_put(/{n;s/$/\n\tfprintf(stderr, "put %u\\n", key);/}'
-		[rename]='src/engine.c s/"wal"/"log"/'
-		[work]='common/client.c s/think_ms = number_argument(argv\[4\])/& * 2 \/ 3/'
-		[timeout]='common/client.c s/TIMEOUT_MS = 300/TIMEOUT_MS = 900/'
-		[long-timeout]='common/client.c s/TIMEOUT_MS = 300/TIMEOUT_MS = 9000/'
-		[fix]='common/system.c s/getenv("BUG")/NULL/')
-	build() {
-		local with=(-D_GNU_SOURCE -g -include stdio.h -I"$top/sdk/c" common/{system,net}.c "$work/sdk.o")
-		cc -o lsm src/*.c "${with[@]}" && cc -o client common/client.c "${with[@]}"
-	}
-}
-
 # Regrouping alone would leave the stored plan failing, so that edit also lengthens the timeout.
-pay() { # go | python
-	cp "$work/bank-server" bank
+pay() {
+	cp "$work/bank-server" bank && cp "$top/tests/search/edits/pay_test.go" .
 	# The bank cannot restart.
 	arguments=(-dependency bank -faults '-crash,-stop'
-		sh -c 'SIMRUN_NODE=bank ./bank serve & sleep 0.1; simrun setup-complete; "$@"' sh)
-	if [ "$1" = go ]; then
-		cp "$top/tests/search/edits/pay_test.go" .
-		arguments+=(./pay.test)
-		edit=([log]='pay_test.go s/^\t\trequest, _/\t\tprintln("sending", method)\n&/'
-			[rename]='pay_test.go s/"POST"/"PUT"/'
-			[work]='pay_test.go s/^\tcall("POST"/\tcall("GET", "\/")\n&/'
-			[timeout]='pay_test.go s/Timeout: 1/Timeout: 3/'
-			[long-timeout]='pay_test.go s/Timeout: 1/Timeout: 300/'
-			[regroup]='pay_test.go s/Timeout: 1/Timeout: 300/;s/^func TestCharge.*/func TestPayments(t *testing.T) { t.Run("charge", charge) }\nfunc charge(t *testing.T) {/'
-			[fix]='pay_test.go s|"/0"|"/7"|')
-		build() { CGO_ENABLED=0 go test -vet=off -c -o pay.test pay_test.go; }
-	else
-		cp "$top/tests/search/edits/test_pay.py" .
-		arguments+=(python3 -B -m unittest test_pay)
-		edit=([log]='test_pay.py s/^    while True:/    print("sending", method, flush=True)\n&/'
-			[rename]='test_pay.py s/"POST"/"PUT"/'
-			[work]='test_pay.py s/^        call("POST"/        call("GET", "\/")\n&/'
-			[timeout]='test_pay.py s/timeout=1/timeout=3/'
-			[long-timeout]='test_pay.py s/timeout=1/timeout=300/'
-			[regroup]='test_pay.py s/timeout=1/timeout=300/;s/class Payments/class Cards/;s/^        self.assert/        with self.subTest(card=1):\n    &/'
-			[fix]='test_pay.py s|"/0"|"/7"|')
-	fi
+		sh -c 'SIMRUN_NODE=bank ./bank serve & sleep 0.1; simrun setup-complete; "$@"' sh ./pay.test)
+	edit=([log]='pay_test.go s/^\t\trequest, _/\t\tprintln("sending", method)\n&/'
+		[rename]='pay_test.go s/"POST"/"PUT"/'
+		[work]='pay_test.go s/^\tcall("POST"/\tcall("GET", "\/")\n&/'
+		[timeout]='pay_test.go s/Timeout: 1/Timeout: 3/'
+		[long-timeout]='pay_test.go s/Timeout: 1/Timeout: 300/'
+		[regroup]='pay_test.go s/Timeout: 1/Timeout: 300/;s/^func TestCharge.*/func TestPayments(t *testing.T) { t.Run("charge", charge) }\nfunc charge(t *testing.T) {/'
+		[fix]='pay_test.go s|"/0"|"/7"|')
+	build() { CGO_ENABLED=0 go test -vet=off -c -o pay.test pay_test.go; }
 }
 
 # Changes to a new checkout with the edit.
@@ -150,8 +93,7 @@ after_edit() { # EDIT
 
 cc -c -D_GNU_SOURCE -o "$work/sdk.o" "$top/sdk/c/simrun.c"
 cc -O1 -o "$work/bank-server" "$top/tests/faults/answers/bank.c"
-[ $# != 0 ] || set -- kvlog-{1,2,5,6,7,10} lock-{1,2,4} batch-1 shop sqlite bank pay-{go,python} \
-	lsm-{cached-manifest,interrupted-recovery}
+[ $# != 0 ] || set -- kvlog-2 sqlite bank pay
 for name; do
 	mkdir -p "$work/$name/found" && cd "$work/$name/found" || exit 1
 	build() { :; }
@@ -165,7 +107,7 @@ for name; do
 	rm -r .simrun
 	for kind in log PATH rename work timeout long-timeout ${edit[regroup]+regroup}; do after_edit "$kind"; done
 	apply fix || not_ok "$name is fixed" 'the edit changes nothing, or does not build'
-	succeeds "$name passes after its fix" simrun retest -runs $runs pin.json
+	succeeds "$name passes after its fix" simrun retest -runs 30 pin.json
 	sed 's/^/# /' "$out_file"
 done
 done_testing

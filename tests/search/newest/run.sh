@@ -1,19 +1,17 @@
 #!/usr/bin/env bash
 # The tests of simrun flaky's adapters, with the newest release of a runner in place of the installed or pinned one.
 #
-#   run.sh [sample] RUNNER   with `sample`, only the short tests
+#   run.sh jest|vitest|mocha|pytest|django|googletest|maven
 #
-# Libraries come from npm, PyPI and Maven Central. Toolchains come from conda-forge, with micromamba, unless
-# the directories of TOOLCHAINS_PATH have them.
+# The runners come from npm, PyPI and Maven Central, and GoogleTest from conda-forge, with micromamba. The runners that
+# are part of a toolchain have no test here, because the other suites already use the newest toolchains.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
 out_file=$work/out time_limit=1200
 prefix=$work/newest
-PATH=$prefix/venv/bin:$prefix/node_modules/.bin:$prefix/conda/bin${TOOLCHAINS_PATH:+:$TOOLCHAINS_PATH}:$PATH
-sample=()
-[ "${1-}" != sample ] || { sample=(retry) && shift; }
-runner=${1:?usage: run.sh [sample] RUNNER}
+PATH=$prefix/venv/bin:$prefix/node_modules/.bin:$PATH
+runner=${1:?usage: run.sh RUNNER}
 
 # An older release on the PATH must not stand in for one that could not be installed.
 prepare() { # COMMAND...
@@ -22,14 +20,8 @@ prepare() { # COMMAND...
 	done_testing
 }
 
-toolchain() { # PROGRAM PACKAGE
-	PATH=${TOOLCHAINS_PATH:-/nonexistent} type -P "$1" >/dev/null && return
-	requires "$runner" micromamba
-	prepare micromamba create -q -y -p "$prefix/conda" --override-channels -c conda-forge "$2"
-}
-
 python_packages() { # PACKAGE...
-	toolchain python3 python
+	requires "$runner" python3
 	prepare python3 -m venv "$prefix/venv"
 	prepare "$prefix/venv/bin/pip" install "$@"
 	hash -r
@@ -53,25 +45,21 @@ short=$runner long=$runner # the parts of the suites runners and flaky
 mkdir "$prefix"
 case $runner in
 jest | vitest | mocha)
-	toolchain node nodejs
+	requires "$runner" npm
 	prepare npm install --prefix "$prefix" --ignore-scripts --no-audit --no-fund "$runner@latest"
 	version "$runner" --version
 	long=
 	;;
-node) toolchain node nodejs && version node --version ;;
-go) toolchain go go-nocgo && version go version ;;
-cargo) toolchain cargo rust && version cargo --version ;;
-ctest) toolchain ctest cmake && version ctest --version ;;
-unittest) toolchain python3 python && version python3 --version ;;
 pytest) python_packages pytest pytest-rerunfailures && version pytest --version && short=reruns ;;
 django) python_packages django && version python3 -m django --version && long= ;;
 googletest)
-	toolchain libgtest.so gtest
+	requires "$runner" micromamba
+	prepare micromamba create -q -y -p "$prefix/conda" --override-channels -c conda-forge gtest
 	export CPATH=$prefix/conda/include LIBRARY_PATH=$prefix/conda/lib LD_RUN_PATH=$prefix/conda/lib
 	short=
 	;;
 maven)
-	toolchain mvn maven && version mvn --version
+	requires "$runner" mvn && version mvn --version
 	prepare mvn -B help:describe -Dminimal -Dplugin=org.apache.maven.plugins:maven-surefire-plugin
 	SUREFIRE_VERSION=$(sed -n 's/^Version: //p' "$out_file")
 	echo "# Surefire ${SUREFIRE_VERSION:?}"
@@ -80,6 +68,6 @@ maven)
 	;;
 *) not_ok "$runner" 'no such runner' && done_testing ;;
 esac
-[ -z "$short" ] || suite runners "${sample[@]}" "$short"
-[[ -z $long || ($short && ${#sample[@]} -gt 0) ]] || suite flaky "$long"
+[ -z "$short" ] || suite runners "$short"
+[ -z "$long" ] || suite flaky "$long"
 done_testing

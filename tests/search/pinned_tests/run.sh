@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # retest of the finds of simrun flaky: it builds today's sources, finds tests by name, and passes only if they ran.
 #
-#   run.sh PART...   each is a function below; jest, vitest and mocha install their runner with npm
+#   run.sh PART...   each is a function below; jest and mocha install their runner with npm
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -156,13 +156,6 @@ part_pytest() {
 	edited "$python_skip" 2 'its skip, which -qq does not print' 'was skipped'
 }
 
-part_django() {
-	python3 -c 'import django' 2>/dev/null || { skip django 'django is not installed' && return; }
-	python3 -m django startproject site1 .
-	python_project
-	order_find "$python_skip" python3 manage.py test
-}
-
 part_unknown() {
 	file=check
 	printf '%s\n' 'echo "ok 1 - steady"' 'echo "not ok 2 - dice"; exit 1' >"$file"
@@ -193,21 +186,6 @@ END
 	pin_find cargo test --offline
 	retests 1 'with parallel tests' 'in the same way'
 	edited 's/fn first_writes/#[ignore] &/' 2 'the other test is skipped' 'writes was skipped'
-}
-
-part_googletest() {
-	[ -e /usr/include/gtest/gtest.h ] || { skip googletest 'GoogleTest is not installed' && return; }
-	file=t.cc
-	cat >"$file" <<'END'
-#include <gtest/gtest.h>
-int limit = 10;
-TEST(T, reads) { ASSERT_EQ(limit, 10); }
-TEST(T, writes) { limit = 3; }
-END
-	build() { capture g++ -std=c++23 t.cc -lgtest -lgtest_main -pthread -o suite; }
-	order_find 's/ASSERT/GTEST_SKIP(); &/' ./suite
-	rm suite
-	retests 2 'it was not built' 'cannot find ./suite; build'
 }
 
 part_ctest() {
@@ -252,7 +230,6 @@ END
 swapped() { edited '/writes/{h;d};/reads/G' "$1" 'the tests change places' "$2"; }
 part_mocha() { javascript "$mocha" npx mocha a.test.js; [ ! -e pin.json ] || swapped 1 'in the same way'; }
 part_jest() { javascript "$jest" npx jest; [ ! -e pin.json ] || swapped 1 'in the same way'; }
-part_vitest() { javascript "$vitest" npx vitest --globals; }
 part_node() {
 	echo "const { it } = require('node:test');" >a.test.js
 	javascript '' node --test

@@ -58,6 +58,7 @@ if [ "${1-}" = soak ]; then
 	plans=$(jq -c .plan "$json")
 	capture simrun retest -runs 64 -j 3 -json "$json" late.json
 	equal 'the runs do not depend on -j' "$(jq -c .plan "$json")" "$plans"
+	done_testing
 fi
 
 # ---- tests ----

@@ -3,7 +3,6 @@
 #
 #   run.sh PART...          each is a function below or in options.bash; jest, vitest and mocha install their runner with npm
 #   run.sh sample PART...   django, jest, vitest and mocha have one short test each
-#   run.sh retry PART...    the same; that of jest, vitest and mocha has a retry
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -350,7 +349,7 @@ javascript() { # 'PACKAGE...' FILTER COMMAND...
 		return
 	fi
 	if [ -n "$sample" ]; then
-		"javascript_$sample" "${@:3}" "$2" S
+		javascript_sample "${@:3}" "$2" S
 		return
 	fi
 	cat >a.test.js <<'END'
@@ -386,7 +385,7 @@ part_mocha() {
 
 requires runners jq
 sample=
-[[ ${1-} != @(sample|retry) ]] || { sample=$1 && shift; }
+[ "${1-}" != sample ] || { sample=$1 && shift; }
 for part; do
 	mkdir "$work/a $part" && cd "$work/a $part" || exit 1
 	"part_$part"

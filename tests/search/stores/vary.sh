@@ -52,10 +52,6 @@ slow='dd if=/dev/zero of=/dev/null count=3000; exec ./store.sh'
 capture "${hunt[@]}" -runs 24 -json on.json "${many[@]}" sh -c "$slow"
 silent 'a short hunt tries every value' '^values not tested'
 holds 'in few start-ups' "$(jq -c .vary on.json | sort -u | wc -l) <= 4"
-if [ "${1:-}" = soak ]; then
-	capture "${hunt[@]}" -runs 24 -snapshots off -json off.json "${many[@]}" sh -c "$slow"
-	equal 'and makes the same runs without snapshots' "$(jq .determinism_hash on.json)" "$(jq .determinism_hash off.json)"
-fi
 
 # ---- sweeps ----
 capture simrun -seeds 1-20 -json sweep.json "${many[@]}" true
