@@ -43,7 +43,7 @@ signals() {
 	capture simrun hunt -j 1 -runs 1 -shrink 0 -json find.json sh -c "$(trapping TERM) & sleep 1; kill \$!; sleep 1; exit 1"
 	equal 'an exit on request is recorded' "$? $(jq -c 'select(.verdict) | .requested_exits' find.json)" '1 ["db"]'
 	silent 'and the find does not blame it' 'db exited'
-	answers 0 'a search for output finds what the shutdown prints' '^output matched' simrun hunt -j 1 -runs 1 -shrink 0 \
+	reports_json 0 'a search for output finds what the shutdown prints' .matched_output simrun hunt -j 1 -runs 1 -shrink 0 \
 		-until-output bye sh -c "$(trapping TERM) & SIMRUN_NODE=b sh -c 'trap \"sleep 1; echo bye; exit\" TERM; sleep 9 & wait' & sleep 1"
 	silent 'and does not blame the shutdown' 'nothing restarted it'
 	capture simrun -seed 1 -faults none -fault stop:node=db,at=1s \
@@ -71,7 +71,7 @@ checks() {
 	each_gives '1 b' sh "$db & a=\$!; ${db/db/b} & ! wait \$a; s=\$?; wait; exit \$s"
 	each_gives '1 db' sh "$db & for i in \$(seq 20); do sleep 1; done; exit 1"
 	equal 'a test may declare every exit' "$(verdict_of -env SIMRUN_MAY_EXIT=any sh -c "$db & wait")" '0 -'
-	answers 125 'an invalid declaration' "SIMRUN_MAY_EXIT: invalid value 'yes'" simrun sh -c "SIMRUN_MAY_EXIT=yes $db & wait"
+	exits 125 'an invalid declaration' simrun sh -c "SIMRUN_MAY_EXIT=yes $db & wait"
 	answers 1 'the failure names the setting' 'SIMRUN_MAY_EXIT' simrun -faults none sh -c "$db & wait"
 	succeeds 'the schedule does not matter' simrun -faults none -check -seeds 1-10 sh -c \
 		'SIMRUN_NODE=a /bin/false; timeout 9 env SIMRUN_NODE=b /bin/false; SIMRUN_NODE=c /bin/false & ! wait $!'

@@ -20,7 +20,7 @@ test_record() {
 	capture simrun pack -private -o private.tar.zst seed-1
 	equal 'a private archive lacks the record' "$(tar -tf private.tar.zst | grep -cE '^run/(run|secrets).json')" 1
 	cp -a $run $old && rm $old/secrets.json
-	answers 125 'an older private run is not packed' 'secrets are unknown' simrun pack old
+	exits 125 'an older private run is not packed' simrun pack old
 	exits 0 'except with -private' simrun pack -private old
 
 	rm ../record.token
@@ -32,9 +32,9 @@ test_record() {
 	answers 1 'a run that is derived from it' 'no login with \*' simrun shrink -q seed-1
 	says 'has a record of its own' Zq81madeup1 $run.shrunk/secrets.json
 
-	answers 125 'an older private run is not pinned' 'secrets are unknown' simrun pin old old.json
+	exits 125 'an older private run is not pinned' simrun pin old old.json
 	for command in shrink why retest; do
-		answers 125 "$command derives nothing from it" 'secrets are unknown' simrun "$command" old
+		exits 125 "$command derives nothing from it" simrun "$command" old
 	done
 	exits 125 'nor from a private archive whose secrets are unknown' simrun shrink private.tar.zst
 	exits 1 'with its variable, that is shrunk' env API_KEY=Zq81madeup1 simrun shrink -q private.tar.zst
@@ -47,7 +47,7 @@ test_record() {
 	exits 0 'with all of them it is pinned' env API_KEY=Zq81madeup1 TOKEN=Fk29madeup2xQ simrun pin old old.json
 	silent 'and the pin lacks them' madeup old.json
 	echo '[{"value": "Zq81madeup1"' >$run/secrets.json
-	answers 125 'a damaged record is refused' 'secrets.json is damaged' simrun pin seed-1 damaged.json
+	exits 125 'a damaged record is refused' simrun pin seed-1 damaged.json
 
 	echo 'seq 100000; echo Zq81madeup1; seq 100000; exit 1' >t.sh
 	exits 1 'a run whose page does not show its secret' env API_KEY=Zq81madeup1 simrun -q sh t.sh

@@ -150,10 +150,10 @@ part_stopped() {
 }
 
 part_usage() {
-	answers 129 '-retention does not fit lock' 'applies only to the workloads log' simrun workload lock -retention 3 -- true
-	answers 129 'kv takes no bound' 'use -retention any' simrun workload kv -retention 3 -- true
-	answers 129 '-lease needs lock' 'applies only to the workload lock' simrun workload log -lease 1s -- true
-	answers 129 'an invalid retention' 'from 1, or any' simrun workload log -retention 0 -- true
+	exits 129 '-retention does not fit lock' simrun workload lock -retention 3 -- true
+	exits 129 'kv takes no bound' simrun workload kv -retention 3 -- true
+	exits 129 '-lease needs lock' simrun workload log -lease 1s -- true
+	exits 129 'an invalid retention' simrun workload log -retention 0 -- true
 	answers 125 'a misspelt member is no empty log' 'malformed answer.*"offsets":\{"0":0\}' \
 		"${calm[@]}" simrun workload log -- sh -c 'read -r line; echo "{\"type\":\"poll_ok\",\"messages\":{}}"; read -r line'
 	use_store

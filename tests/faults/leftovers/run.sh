@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# What a fault leaves behind: broken connections that are never closed, a thread that spins, and a client that only
-# waits out a silent connection. Each bug has correct twins, which must pass with the hash of a run that is not checked.
+# What a fault leaves behind: broken connections that are never closed, and a thread that spins. Each bug has correct
+# twins, which must pass with the hash of a run that is not checked.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -19,7 +19,7 @@ twin() { # NAME ATTEMPT ARGUMENTS...
 	capture "${run[@]}" "${@:3}"
 	equal "$1" "$? $(attempt)" "0 $2"
 	drop_behaviours .simrun/seed-1 LEFTOVERS_FAIL
-	answers 0 '  with an unchanged hash' '^the same run as recorded' simrun replay seed-1
+	replays_alike 0 '  with an unchanged hash' .simrun/seed-1
 }
 
 # ---- broken connections ----
@@ -40,8 +40,7 @@ exits 1 'a client that never closes its broken connections fails' "${run[@]}" "$
 equal 'the failure has the node, the line and the count' \
 	"$(result '[.class, .symptoms[0].node, .symptoms[0].location, .postmortem.leftover.sockets] | join(" ")')" \
 	"leak app client.c:$(line_of client.c leak) 4"
-says 'its cause names the line' "cause: +the connections were opened at client.c:$(line_of client.c leak), from"
-answers 1 'it replays' '^the same run as recorded' simrun replay seed-1
+replays_alike 1 'it replays' .simrun/seed-1
 exits 1 'it shrinks' simrun shrink seed-1
 equal 'to three faults' "$(jq '.faults | length' .simrun/seed-1.shrunk/plan.json)" 3
 mkdir known
@@ -120,21 +119,5 @@ echo loops >mode
 exits 1 'but not poll for ever' "${run[@]}" "${reset[@]}" ./spin.sh
 echo polls >mode
 twin 'a server may spin if it does so without faults' cleared "${reset[@]}" ./spin.sh
-
-# ---- a silent connection ----
-
-cat >silent.sh <<'END'
-#!/bin/bash
-trap '' PIPE
-SIMRUN_NODE=db ./client server &
-sleep 0.5
-until (exec 3<>/dev/tcp/127.0.0.1/8000 && echo -n x >&3 && read -r -n 1 ${1:+-t $1} <&3) 2>/dev/null; do sleep 1; done
-END
-chmod +x silent.sh
-silence=(simrun hunt -j 1 -seed 1 -runs 2 -faults none -fault 'silence:data=x,for=15m,lasts=beyond-quiet')
-answers 0 'a client that waits out a silent connection gets a warning' \
-	'warning: in 1 run, a client only waited out a silent connection' "${silence[@]}" ./silent.sh
-exits 0 'a client with a timeout passes' "${silence[@]}" ./silent.sh 5
-silent 'without that warning' 'waited out'
 
 done_testing

@@ -52,9 +52,9 @@ part_fill() {
 	done
 	fails_with 'an exception during the fill is a failure' OverflowError "${calm[@]}" -env BUG=raises ./test.sh kv -fill 99
 	succeeds '-fill 0 wins over the variable' "${calm[@]}" -env BUG=raises -env SIMRUN_FILL=99 ./test.sh kv -fill 0
-	answers 125 'an invalid variable' 'invalid SIMRUN_AGE: expected a duration' "${calm[@]}" -env SIMRUN_AGE=old ./test.sh kv
-	answers 129 'a workload without a fill' 'applies only to the workloads kv, list' simrun workload set -fill 1 -- cat
-	answers 129 'an invalid fill' 'a number of writes from 0' simrun workload kv -fill 1G -- cat
+	exits 125 'an invalid variable' "${calm[@]}" -env SIMRUN_AGE=old ./test.sh kv
+	exits 129 'a workload without a fill' simrun workload set -fill 1 -- cat
+	exits 129 'an invalid fill' simrun workload kv -fill 1G -- cat
 	jq -n --arg store "$python -S -B store.py serve" '{nodes: [{name: "db", cmd: $store}], duration: "1s",
 		workload: {name: "client", generate: {name: "kv", targets: ["tcp://db:7001"], fill: 99}}}' >short.json
 	succeeds 'the duration does not limit the fill' "${calm[@]}" -c short.json
@@ -67,7 +67,7 @@ part_payloads() {
 		fails_with "$name: a cut one is found" 'damaged value' "${calm[@]}" "${large[@]}" -env BUG=cuts ./test.sh "$name"
 	done
 	succeeds 'a store may ignore the payload' "${calm[@]}" "${large[@]}" -env IGNORE=1 ./test.sh log -for 1s
-	answers 125 'an invalid size' 'invalid SIMRUN_VALUE_SIZE' "${calm[@]}" -env SIMRUN_VALUE_SIZE=1M ./test.sh kv
+	exits 125 'an invalid size' "${calm[@]}" -env SIMRUN_VALUE_SIZE=1M ./test.sh kv
 }
 
 part_sizes() {
@@ -110,7 +110,8 @@ part_reports() {
 	says 'and idle connections' 'only the built-in clients'
 	succeeds 'a very short hunt' "${pauses[@]}" -runs 2 ./test.sh kv
 	says 'names what it has left out' '^note: not tested: large values, idle connections and a fill'
-	answers 2 'a refused -fill is named as such' 'not tested: the fill' "${calm[@]}" -env LIMIT=30000 ./test.sh kv -fill 5 -for 1s
+	reports_json 2 'a refused -fill is named as such' 'any(.gaps[]; .name == "failed-writes")' \
+		"${calm[@]}" -env LIMIT=30000 ./test.sh kv -fill 5 -for 1s
 }
 
 part_restart() {

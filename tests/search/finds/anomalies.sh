@@ -20,15 +20,20 @@ crash=(-faults none -model register -fault 'crash:node=a,at=1s,downtime=10ms')
 hunt=(simrun hunt -j 1 -seed 1 -runs 2 -known known -finds finds.json "${crash[@]}")
 mkdir known
 
+is_known() { # NAME
+	reports_json 0 "$1" '.known == "known/stale.json"' "${hunt[@]}" -shrink 0 sh test.sh
+}
+
 echo stale >bugs
 exits 1 'a stale read' simrun "${crash[@]}" sh test.sh
-answers 0 'pin says which run it takes' '^note: pinned the run of sh test.sh from .*stale read' simrun pin seed-1 known/stale.json
+exits 0 'it is pinned' simrun pin seed-1 known/stale.json
 equal 'the pin has the kind' "$(jq -c .failure.anomalies known/stale.json)" '["stale"]'
-answers 0 'it accepts that' '^known, in ' "${hunt[@]}" -shrink 0 sh test.sh
+is_known 'it accepts that'
 
 echo garbled >bugs
-answers 1 'but not another anomaly with the same fault' 'is for other anomalies' "${hunt[@]}" -shrink 4 sh test.sh
-answers 1 'a retest takes that for its failure' 'fails in the same way' simrun retest -runs 1 known/stale.json
+exits 1 'but not another anomaly with the same fault' "${hunt[@]}" -shrink 4 sh test.sh
+json_has 'which is a new find' '.symptom.anomalies == ["phantom"] and (has("known") | not)' finds.json
+reports_json 1 'a retest takes that for its failure' .same_failure simrun retest -runs 1 known/stale.json
 echo stale garbled >bugs
 exits 1 'nor both in one history, on different keys' "${hunt[@]}" -shrink 0 sh test.sh
 echo stale other >bugs
@@ -37,8 +42,9 @@ equal 'so its find has the new kind' "$(jq -s 'map(select(.known | not).symptom.
 
 echo stale >bugs
 jq 'del(.failure.anomalies)' known/stale.json >older.json && cp older.json known/stale.json
-answers 0 'an older pin has the kind in its message' '^known, in ' "${hunt[@]}" -shrink 0 sh test.sh
+is_known 'an older pin has the kind in its message'
 jq '.failure.message = "a target did not catch up"' older.json >known/stale.json
-answers 1 'or else accepts nothing' 'stale.json accepts nothing.*pin the bug again' "${hunt[@]}" -shrink 0 sh test.sh
+exits 1 'or else accepts nothing' "${hunt[@]}" -shrink 0 sh test.sh
+json_has 'so the stale read is a new find' '.symptom.anomalies == ["stale"] and (has("known") | not)' finds.json
 exits 1 'its retest still fails' simrun retest -runs 1 known/stale.json
 done_testing

@@ -23,14 +23,19 @@ EOF
 hashes() { jq -r .determinism_hash "$1" | tr '\n' ' '; }
 find_dir() { sed -n 's/^reproduce: simrun replay //p' out | head -n 1; }
 
+# Passes if the lost record is the only find in $work/finds.json.
+finds_lost_record() { # NAME
+	equal "$1" "$(jq -sc 'map(.message | test("status 1: record [0-9-]+ is lost"))' "$work/finds.json")" '[true]'
+}
+
 sample() {
 	# The faults are fixed, because the first find of a search differs between hosts. Shrinking must remove the pause.
 	seed=3
 	unsynced=(-seed "$seed" -until-fail -runs 20 -env SYNC=nothing -fault 'pause:node=n1,at=200ms,for=10ms'
 		-fault 'power:node=n1,at=1200ms,policy=all-lost' sh store.sh)
-	exits 1 'unsynced data: found' simrun hunt -v -json a.json -junit a.xml -html a.html "${unsynced[@]}"
-	says 'unsynced data: the cause' '^failure 1 of 1, .*: the driver exited with status 1: record [0-9-]+ is lost'
-	says 'unsynced data: the fault' '^  ([a-z]+:)? +power:.*node=n1'
+	exits 1 'unsynced data: found' simrun hunt -v -json a.json -finds "$work/finds.json" -junit a.xml -html a.html "${unsynced[@]}"
+	finds_lost_record 'unsynced data: the cause'
+	json_has 'unsynced data: the fault' 'any(.faults[]; test("^power:.*node=n1"))' "$work/finds.json"
 	says 'the summary names what was tested' '^tested:'
 	says 'and what was not' '^  I/O errors, failed syncs, corruption'
 	says_text 'nor were shortages' '  too many open files, failed allocations (as with -faults +emfile,+enomem)'
@@ -43,15 +48,14 @@ sample() {
 	equal 'one run directory is kept' "$(echo .simrun/hunt-*)" "$dir"
 	equal 'it is shrunk' "$(jq '.faults | length' "$dir/plan.json")" 1
 	equal 'one object for each run' "$(jq -s 'length > 0 and [.[].run] == [range(1; length + 1)]' a.json)" true
-	exits 1 'the find replays' simrun replay "$dir"
-	says 'to its hash' '^the same run as recorded'
+	replays_alike 1 'the find replays to its hash' "$dir"
 
 	exits 1 'the same hunt again' simrun hunt -shrink 0 "${unsynced[@]}"
 	equal 'leaves the first find in place' "$(find_dir) $(jq '.faults | length' "$dir/plan.json")" "$dir-2 1"
 
 	lossy=(-corpus corpus -shrink 0 -env SYNC=nothing sh store.sh)
-	exits 1 'corpus: a first hunt' simrun hunt -until-fail -runs 200 "${lossy[@]}"
-	says 'corpus: its search finds the unsynced data' '^failure 1 of 1, .*: record [0-9-]+ is lost'
+	exits 1 'corpus: a first hunt' simrun hunt -until-fail -runs 200 -finds "$work/finds.json" "${lossy[@]}"
+	finds_lost_record 'corpus: its search finds the unsynced data'
 	exits 1 'corpus: the next tries its failure first' simrun hunt -seed 9 -runs 2 "${lossy[@]}"
 	says 'corpus: records are read' '^corpus .*: [1-9][0-9]* records? read'
 }

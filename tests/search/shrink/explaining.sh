@@ -92,7 +92,8 @@ for culprit in 1 4 6; do
 	done
 	exits 1 "fault $culprit of 6 matters" simrun -q -seed 1 -sched fifo "${faults[@]}" sh test.sh
 	# The recorded run and the stored one count too.
-	answers 1 'four runs find it' 'fails with 1 of its 6 faults' simrun shrink -runs 6 seed-1
+	exits 1 'a shrink of six runs' simrun shrink -runs 6 seed-1
+	json_has 'four runs find it' '[.faults[].node] == ["server"]' .simrun/seed-1.shrunk/plan.json
 done
 exits 1 'a shrink' simrun shrink seed-1
 hash=$(last_hash)

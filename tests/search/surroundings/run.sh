@@ -137,11 +137,12 @@ for _ in 1 2 3; do
 done
 END
 	local web=(-fault 'crash:node=web,at=1500ms,downtime=5s')
-	answers 2 'simrun fail after one request' '^hint: .*first request without a reply' simrun "${web[@]}" bash once.sh once
-	exits 1 'after a retry' simrun "${web[@]}" bash once.sh twice
-	silent 'has no hint' 'must retry'
+	local unanswered='.missing_retry and .gave_up == "unanswered"' at_error='.missing_retry and .gave_up == "at_error"'
+	local has_retried='.verdict == "fail" and (has("missing_retry") or has("gave_up") | not)'
+	reports_json 2 'simrun fail after one request' "$unanswered" simrun "${web[@]}" bash once.sh once
+	reports_json 1 'a failure after a retry is no missing retry' "$has_retried" simrun "${web[@]}" bash once.sh twice
 	for way in once whole; do
-		answers 2 "an outage behind the server: $way" '^hint: .*first error reply' \
+		reports_json 2 "an outage behind the server: $way" "$at_error" \
 			simrun -fault crash:node=db,at=1500ms,downtime=5s bash once.sh "$way"
 	done
 	cat >between.sh <<'END'
@@ -152,7 +153,7 @@ sleep 2; head -n 1 </dev/tcp/127.0.0.1/8001
 sleep 0.2; ask 127.0.0.1 || simrun fail 'a request failed'
 END
 	for kind in crash stop power; do
-		answers 2 "a $kind that spans the last reply" '^hint: .*first request without a reply' \
+		reports_json 2 "a $kind that spans the last reply" "$unanswered" \
 			simrun -fault "$kind:node=web,at=1900ms,downtime=200ms" bash between.sh
 	done
 	cat >job.sh <<'END'
@@ -166,22 +167,21 @@ get || simrun fail 'the second request failed'
 eval "$1" || simrun fail 'the last step failed'
 END
 	local brief=(simrun -fault 'crash:node=db,at=1900ms,downtime=1ms' bash job.sh) check
-	answers 2 'a background job meets a restart' '^hint: .*first error reply' "${brief[@]}" 'wait $!'
+	reports_json 2 'a background job meets a restart' "$at_error" "${brief[@]}" 'wait $!'
 	for check in '[ "$(echo 1)" = 2 ]' 'grep -q absent lib.sh' 'sh -c "read -r _ <lib.sh; simrun fail step"'; do
-		answers 1 "a check after that job: $check" '^FAIL.*step' "${brief[@]}" "$check"
-		silent 'has no hint' 'must retry'
+		reports_json 1 "a check after that job: $check" "$has_retried"' and (.message | contains("step"))' "${brief[@]}" "$check"
 	done
-	answers 2 "a request beside a job's is no retry" '^hint: .*without a reply' simrun "${web[@]}" bash job.sh true
+	reports_json 2 "a request beside a job's is no retry" "$unanswered" simrun "${web[@]}" bash job.sh true
 	if have 'a client of HTTP' curl python3; then
 		local script='SIMRUN_NODE=web python3 -m http.server -b 127.0.0.1 8000 & sleep 2
 			curl -sSf -o /dev/null "$@" 127.0.0.1:8000/lib.sh || simrun fail "no page"'
-		answers 2 'an injected error' '^hint: .*first error reply' simrun -fault error-reply:on=driver,data=GET sh -c "$script"
+		reports_json 2 'an injected error' "$at_error" simrun -fault error-reply:on=driver,data=GET sh -c "$script"
 		succeeds "the guide's retries" simrun "${web[@]}" -fault error-reply:on=driver,data=GET,when=1 sh -c "$script" sh \
 			--max-time 10 --retry 60 --retry-delay 5 --retry-all-errors
 	fi
-	capture "${hunt[@]}" -runs 30 -faults crash,pause bash once.sh once
+	capture "${hunt[@]}" -runs 30 -faults crash,pause -finds "$work/finds.json" bash once.sh once
 	says 'a hunt searches elsewhere' 'avoided this bug, .*no outages like'
-	says 'and still finds the milder cause' '(cause|fault):  web is paused'
+	json_has 'and still finds the milder cause' '.faults | length == 1 and (.[0] | test("^pause:.*node=web"))' "$work/finds.json"
 
 	cat >two.sh <<'END'
 . ./lib.sh
@@ -190,9 +190,8 @@ sleep 3
 ask 127.0.0.1 && [ "$(wc -l <starts)" = 1 ] || simrun fail wrong
 END
 	ordered_hunt 'a bug with the same symptom' '{kind: "pause", node: "web", at: "2s", for: "9s"}' \
-		'{kind: "crash", node: "web", at: "1s", downtime: "1ms"}' bash two.sh
-	equal 'is listed before the missing retry' "$(grep -oE '^failure [12]|must retry' "$out_file" | xargs)" \
-		'failure 1 failure 2 must retry'
+		'{kind: "crash", node: "web", at: "1s", downtime: "1ms"}' -finds "$work/finds.json" bash two.sh
+	equal 'is listed before the missing retry' "$(jq -sc 'map(.lacks_retry == true)' "$work/finds.json")" '[false,true]'
 }
 
 [ $# -gt 0 ] || set -- setup address calendar expiry retries

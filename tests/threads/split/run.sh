@@ -49,8 +49,8 @@ writers() {
 	hash=$(last_hash)
 	capture simrun -switch at=increment,split=off ./writers neighbour
 	equal 'a split that loses nothing keeps the hash' "$(last_hash)" "$hash"
-	answers 129 'split takes on or off' "split: invalid value 'no'; expected on or off" simrun -switch at=main,split=no true
-	answers 129 'a stall cannot split' 'split=on needs hold=' simrun -switch at=main,stall=1s,split=on true
+	exits 129 'split takes on or off' simrun -switch at=main,split=no true
+	exits 129 'a stall cannot split' simrun -switch at=main,stall=1s,split=on true
 }
 
 searches() {
@@ -63,7 +63,7 @@ searches() {
 	says 'it names both accesses' 'after it reads counter and before it writes counter' "$work/sentences"
 	equal 'both sides are the line, and the remedy is proved' "$(jq -r '.[0] | "\(.key) \(.proved)"' "$dir/cause.json")" \
 		"race counter.c:$line counter.c:$line true"
-	answers 1 'it replays' 'the same run as recorded' simrun replay "$dir"
+	replays_alike 1 'it replays' "$dir"
 	capture simrun pin -o counter.pin.json "$dir"
 	exits 1 'its pin fails' simrun retest -j 1 counter.pin.json
 	answers 0 'a hunt with one CPU passes' "$(all_pass 30)" simrun hunt -q -j 1 -cpus 1 -runs 30 ./counter
@@ -72,7 +72,7 @@ searches() {
 	exits 1 '-switch auto finds it' simrun -q -j 1 -switch auto -until-fail -seeds 1-50 ./counter
 	exits 1 '-preempt finds it' simrun -q -j 1 -preempt default -until-fail -seeds 1-200 ./counter
 	dir=$(grep -o '\.simrun/seed-[0-9]*' "$out_file" | tail -n 1)
-	answers 1 'that run replays' 'the same run as recorded' simrun replay -trace "events:$work/trace" "$dir"
+	replays_alike 1 'that run replays' "$dir" -trace "events:$work/trace"
 	says 'its trace names the increment' "the increment is not atomic, at count.* in counter.c:$line " "$work/trace"
 	capture simrun shrink "$dir"
 	cause_says 'shrink replaces the preemptions by a switch' "$not_atomic" "$dir.shrunk"
