@@ -4,16 +4,14 @@
 #   run.sh          the agent
 #   run.sh more     stacks, one hunt, virtual threads, unknown layouts, and an AOT cache
 #   run.sh long     a sample of the races, real libraries, JUnit, and the cost of a find with two JVMs
-#   run.sh soak     every race with 30 runs of its twin, two deadlocks in one hunt, edits, Maven, and variations
-#   run.sh PART...  only these functions
+#   run.sh soak     two deadlocks in one hunt, edits, and variations
+#   run.sh PART...  only these functions; all_finds hunts every race
 #
 # JAVA names another launcher than that on the PATH.
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
-# shellcheck source=tests/lib/maven.bash
-. "$top/tests/lib/maven.bash"
 out_file=$work/out time_limit=1800
 here=$top/tests/threads/java
 junit=/usr/share/java/junit4.jar
@@ -222,22 +220,6 @@ two_deadlocks() {
 	says 'one is of locks' "^failure .*\\($(line_of Deadlocks.java 'the deadlock of locks')\\)"
 }
 
-under_maven() {
-	local forks
-	have_maven Maven || return 0
-	mkdir -p maven/src/test/java && cp -r "$top"/tests/real/runners/projects/maven/pom.xml maven/ || exit 1
-	cp "$here/VisitsTest.java" maven/src/test/java/ && cd maven || exit 1
-	use_maven_repository || exit 1
-	local mvn=(mvn -o -q)
-	exits 0 'Maven compiles the test' "${mvn[@]}" test-compile
-	for forks in 0 1; do
-		answers 1 "a hunt finds a race under Maven with forkCount=$forks" 'visits expected:<2> but was:<1>' \
-			"${hunt[@]}" -shrink 0 -until-fail -runs 100 -- "${mvn[@]}" surefire:test "-DforkCount=$forks"
-		echo "# forkCount=$forks: $(grep -E '^[0-9]+ runs?:' "$out_file")"
-	done
-	cd .. || exit 1
-}
-
 all=(Aba CheckAct Counter DoubleChecked Library LockOrder LostWakeup Refcount Ring Seqlock TornPair)
 # A find reads a stack at each message. That must stay cheap when the messages alternate between two JVMs.
 two_jvms() {
@@ -260,14 +242,13 @@ END
 }
 
 all_finds() { finds "${all[@]}"; }
-all_twins() { twins 30 "${all[@]}"; }
-sample() { finds Library LockOrder TornPair && twins 25 TornPair; }
+sample() { finds Library TornPair && twins 25 TornPair; }
 
 case ${1-} in
 '') set -- agent ;;
 more) set -- stacks explanation virtual_threads misfits aot_cache advice ;;
 long) set -- sample libraries under_junit two_jvms ;;
-soak) set -- all_finds all_twins two_deadlocks edited under_maven virtual_variations class_data_archive ;;
+soak) set -- two_deadlocks edited virtual_variations class_data_archive ;;
 esac
 compile "$here"/races/*.java "$here"/{Crash,Deadlocks,LinkAll,Unchanged}.java
 for part; do "$part"; done

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Waiting loops that count: each of tests/threads/waits/ ends, a site in its loop having been found by the first start; later runs need
 # no second start, and have the same hash, under load, in -check and in replay as well. TAP; run.sh [NAME...].
-# Compiled Java takes a minute or more, Python that counts and an unproven wait half of one: by their names only (make soak).
+# The slow tests java-sorts and unproven run in full only if they are named. family/run.sh has more loops in each language.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
@@ -269,7 +269,6 @@ if have python python3; then
 	python=$(python3 -c 'import sys; print(sys.executable)')
 	cp "$top/tests/threads/waits/wait.py" .
 	waits python "$python" wait.py
-	if [ ${#want[@]} != 0 ]; then waits python-count "$python" wait.py count; fi
 fi
 if have go go; then
 	cp "$top/tests/threads/waits/wait.go" . && go build -o wait-go wait.go || exit 1
@@ -294,7 +293,6 @@ else
 fi
 if have java javac; then
 	javac -d . "$top/tests/threads/waits/Wait.java" || exit 1
-	if [ ${#want[@]} != 0 ]; then waits java java -cp . Wait; fi
 	waits java-interpreted java -Xint -cp . Wait
 	if [ ${#want[@]} != 0 ] && begin java-sorts; then
 		javac -d . "$top/tests/threads/waits/Sorts.java" || exit 1

@@ -1,5 +1,4 @@
-"""python3 wait.py [count]: a loop that waits for a worker without a call of its own, and may count meanwhile."""
-import sys
+"""python3 wait.py: a loop that waits for a worker without a call of its own."""
 import threading
 import time
 
@@ -16,11 +15,6 @@ def work():
 
 
 threading.Thread(target=work).start()
-n = 0
-if sys.argv[1:] == ["count"]:
-    while not done:
-        n += 1
-else:
-    while not done:
-        pass
+while not done:
+    pass
 print("ok")
