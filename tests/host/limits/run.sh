@@ -52,7 +52,8 @@ says 'processes: it says why the hashes differ' '^a limit ended one of the two r
 # The result is edited, because a real timeout would depend on the host's speed.
 timed_out_after() { # SYSCALLS
 	simrun -keep sleep 1 >/dev/null &&
-		jq ".class = \"timeout\" | .hash = \"0123456789abcdef\" | .host_calls = $1" .simrun/seed-1/result.json >edited &&
+		jq ".class = \"timeout\" | .wall_clock_limit = true | .determinism_hash = \"0123456789abcdef\" | .host_calls = $1" \
+			.simrun/seed-1/result.json >edited &&
 		mv edited .simrun/seed-1/result.json
 }
 timed_out_after 5
@@ -106,6 +107,7 @@ for limit in '-v 4000000' '-d 1000000'; do
 	[[ $limit != -v* ]] || setarch -R true 2>/dev/null ||
 		have_namespaces "under ulimit $limit" 'addresses are fixed by filling the address space' || continue
 	exits 0 "under ulimit $limit, with a disk model and preemption" sh -c "ulimit $limit && exec \"\$@\"" sh \
-		simrun -seeds 1-2 -preempt default -fault power:node=n1,at=100s sh -c 'SIMRUN_NODE=n1 sh -c "echo a >f; sync f"'
+		simrun -seeds 1-2 -preempt default -fault power:node=n1,at=100s -accept idle-fault \
+		sh -c 'SIMRUN_NODE=n1 sh -c "echo a >f; sync f"'
 done
 done_testing

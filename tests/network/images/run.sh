@@ -135,7 +135,8 @@ test_stored() { # USER REPLAYING_USER
 		repeats "$dir" 1 as "$user" simrun replay seed-1
 		said "guests see $PWD as recorded"
 	)"
-	clean "user $user: a replay uses a changed image, and names it" "$(
+	clean "user $user: without the cache, a replay uses a changed image, and names it" "$(
+		ends 0 as "$user" simrun images -clear
 		rm saved.tar && cp -r "$images/odd/two" saved.tar && sed -i 's/"good"/"redis:7"/' saved.tar/index.json
 		ends 125 as "$user" simrun replay seed-1
 		said "it has no program 'redis-server'"

@@ -67,7 +67,7 @@ if [ $# = 0 ]; then
 		}
 	E
 	succeeds 'races: steps end before a call that a fault watches' \
-		simrun -q -seeds 1-20 -preempt heavy -fault errno:call=mprotect,errno=ENOMEM,when=9999 "$out/seen"
+		simrun -q -seeds 1-20 -preempt heavy -accept idle-fault -fault errno:call=mprotect,errno=ENOMEM,when=9999 "$out/seen"
 fi
 
 for src in tests/threads/races/*.{c,cc,go,py}; do
