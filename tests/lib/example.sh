@@ -21,7 +21,11 @@ sweep=(-seeds "1-$seeds" -j 2 -check "${built[@]}" "$cluster")
 succeeds 'without faults, each seed passes twice' "$simrun" -faults none "${sweep[@]}"
 # These scripts expect no faults. They may fail, or wait until the time limit, but both runs of a seed must be the same.
 echo '{"duration": "30s"}' >horizon.json
-"$simrun" -c horizon.json -faults default "${sweep[@]}" >log 2>&1 </dev/null
-clean 'with faults, each seed gives the same run twice' "$({ { [ $? -le 1 ] || grep -qE '^INCONCLUSIVE .*( reached (a|no) verdict|first failed request|unfinished-driver)' log; } && grep -q ' passed, ' log; } || show log)"
+capture "$simrun" -c horizon.json -faults default -json "$work/runs.json" "${sweep[@]}"
+status=$?
+clean 'with faults, each seed gives the same run twice' "$(
+	((status <= 1)) || said '^INCONCLUSIVE .*( reached (a|no) verdict|first failed request|unfinished-driver)'
+	[ "$(jq -s 'map(.determinism_hash // empty) | length' "$work/runs.json")" = "$seeds" ] || show "$out_file"
+)"
 native_end natively
 done_testing

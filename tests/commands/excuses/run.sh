@@ -256,12 +256,15 @@ unchecked() {
 }
 
 polling() {
+	local patient=(simrun flaky -j 1 -seed 1 -runs 30 -fault 'pause-thread:node=driver,call=clock_nanosleep,for=1ms')
+
 	gcc -g -pthread -o poller "$here/poller.c" || exit 1
 	# Of 30 runs, the loop and the suite runs would leave only ten to the hunts, which have the long delays.
 	answers 1 'flaky finishes a run that polls until its deadline' 'the worker is late' \
 		simrun flaky -j 1 -seed 1 -runs 50 -until-fail -shrink 0 ./poller
-	answers 0 'a pass counts the unfinished runs' 'costly runs? w[a-z]+ not finished' simrun flaky -j 1 -seed 1 -runs 30 ./poller patient
-	exits 0 '-strict finishes them' simrun flaky -j 1 -seed 1 -runs 30 -strict ./poller patient
+	# The short pause gives every run a fault. Otherwise the unfinished runs are over a fifth of those with faults.
+	answers 0 'a pass counts the unfinished runs' 'costly runs? w[a-z]+ not finished' "${patient[@]}" ./poller patient
+	exits 0 '-strict finishes them' "${patient[@]}" -strict ./poller patient
 }
 
 [ $# -gt 0 ] || set -- table sanitizers setups values giving_up links outages recoveries retransmissions failed_starts server_exits recorded
