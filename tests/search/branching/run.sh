@@ -78,7 +78,8 @@ shrink_and_why() {
 }
 
 retest_and_explore() {
-	both 1 retest retest OPTIONS -runs 26 seed-1
+	# Half of the runs are a hunt with seeds of its own, and the first run of each half cannot be a branch.
+	both 1 retest retest OPTIONS -runs 52 seed-1
 	branched retest 70 40
 	both 1 -explore OPTIONS -explore crashes -seed 1 sh files.sh
 	branched -explore 80 40
@@ -178,14 +179,15 @@ END
 	says 'a long start-up: once for each seed' "under new seeds in $((12 - ${branches:-0})) of 12 runs"
 }
 
-# The work is spread over the run, so only snapshots after start-up can skip any.
+# The work is spread over the run, so only snapshots after start-up can skip any. Only runs with the first
+# run's seed can use those. The node syncs its file, so the hunt begins with such runs: the tour of a store.
 late_faults() {
 	cat >steady.sh <<'END'
-SIMRUN_NODE=n1 sh -c 'while :; do echo x >>log; sleep 1; done' &
+SIMRUN_NODE=n1 sh -c 'while :; do echo x >>log; sync log; sleep 1; done' &
 simrun setup-complete
 for i in 1 2 3 4 5 6 7 8 9 10; do dd if=/dev/zero of=/dev/null bs=1 count=400 2>/dev/null; sleep 1; done
 END
-	exits 0 'late faults' simrun hunt -c setup.json -runs 10 -disk ext4 -check -snapshots stats sh steady.sh
+	exits 0 'late faults' simrun hunt -c setup.json -runs 5 -disk ext4 -check -snapshots stats sh steady.sh
 	branched 'late faults' 40 15
 }
 
