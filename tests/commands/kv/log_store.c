@@ -9,12 +9,13 @@
 
 #include <fcntl.h>
 #include <pthread.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
-enum { KEYS = 1001, VALUE_MAX = 32 << 10, SECTOR = 512 };
+enum { KEYS = 1001, VALUE_MAX = 2 << 20, SECTOR = 512 };
 
 /* A tombstone has the length 0. */
 struct header {
@@ -39,8 +40,10 @@ static bool has_bug(const char *name)
 
 static void exit_unless(bool has_worked)
 {
-	if (!has_worked)
-		_exit(1);
+	if (has_worked)
+		return;
+	perror("log");
+	_exit(1);
 }
 
 static struct place *place_of(int64_t key)

@@ -31,7 +31,6 @@ for template in replicated embedded redis postgres; do
 	[ "${2-$template}" = "$template" ] || continue
 	have "$template" "${needs[$template]}" || continue
 	if [ "${1-}" = soak ]; then
-		time_limit=1200
 		write_template "${users[-1]}" "$template"
 		succeeds "$template: a hunt passes" as "${users[-1]}" simrun hunt -seed 1 -runs "${RUNS:-10}" "$test"
 		plant_bug "$template"
