@@ -24,8 +24,9 @@ SIMRUN_NODE=db ./store serve 7001 "$1" "$bug" &
 simrun workload "$@" -targets 7001 -clients 2 -for 2s -setup 1s -within 2s -- ./store careful "$bug"
 END
 echo '{"faults_after_setup": true, "duration": "2s"}' >test.json
-# The store returns for the final phase, so no later write hides a loss.
-crash=(-faults none -fault 'crash:node=db,at=1.7s,downtime=1h')
+# The store returns for the final phase, so no later write hides a loss. A retest also tries the crash earlier,
+# where a longer outage would leave too few operations.
+crash=(-faults none -fault 'crash:node=db,at=1.7s,downtime=1s')
 
 allowed() {
 	case $workload/$bug in
@@ -45,7 +46,9 @@ pin() { # BUG OPTION...
 
 cell() { # ARG...
 	echo "$bug" >bug
-	if allowed; then
+	if [[ $workload/$bug/$1 = *total-queue/none/hunt ]]; then # a crash before its reply hides what a dequeue took
+		answers 2 "$name: no verdict" '^INCONCLUSIVE  0 failures .*an unknown outcome may have taken' simrun "$@"
+	elif allowed; then
 		succeeds "$name: passes" simrun "$@"
 	elif [[ $bug = throw && $workload =~ ^(register|queue|ids) ]]; then # no cas, or no set-up
 		answers 2 "$name: no verdict" KeyError simrun "$@"
