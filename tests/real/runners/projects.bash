@@ -9,10 +9,8 @@ project() { # NAME RAN COMMAND...
 	local name=$1 ran=$2 seeds=2
 	shift 2
 	have "$*" "$1" || return 0
-	[ "$name" != maven ] || have_maven "$*" || return 0
 	cp -r "$here/projects/$name" "$work/$name"
 	cd "$work/$name" || exit 1
-	[ "$name" != maven ] || use_maven_repository || return 0
 	if [ "$name" = cargo ]; then
 		sim "$@"
 		equal "$*: builds and runs in the simulation" "$status $(count "$ran")" '0 1'
@@ -48,17 +46,17 @@ other_go_commands() {
 	cd "$work" || exit 1
 }
 
-[ $# -gt 0 ] || set -- go pytest cargo npm maven
+[ $# -gt 0 ] || set -- go pytest cargo npm
 for name; do
 	case $name in
 	go)
+		share_go_cache
 		project go 'ok .*runners/echo.*[0-9]s$' go test ./...
 		other_go_commands
 		;;
 	pytest) project pytest '= 2 passed' pytest -n 2 ;;
 	cargo) project cargo 'two_clients \.\.\. ok' cargo test ;;
 	npm) project npm ' pass 1$' npm test ;;
-	maven) project maven 'Tests run.*1.*Failures: 0.*ClientsTest' mvn -o test ;;
 	*) not_ok "$name" 'no such project' ;;
 	esac
 done

@@ -37,7 +37,10 @@ hunt_recipe() { # NAME
 	case $1 in nextest) program='cargo-nextest' ;; surefire) program=mvn ;; esac
 	have "hunt with $1" "$program" || return 0
 	case $1 in
-	go) recipe go go echo "$order" : "go test -work -exec '$hunt' ./..." ;;
+	go)
+		share_go_cache
+		recipe go go echo "$order" : "go test -work -exec '$hunt' ./..."
+		;;
 	cargo)
 		empty 'cargo: the docs have the runner' \
 			"$(grep -vxFf <(sed 's/^    //' "$top/docs/reference/test-runners.md") "$here/projects/cargo/hunt-runner")"

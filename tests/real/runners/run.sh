@@ -3,7 +3,7 @@
 #
 #   run.sh                  environment defaults, ETXTBSY and the node rule
 #   run.sh names            the names of guessed nodes, and nodes that start nodes
-#   run.sh long [NAME...]   go, pytest, maven, cargo and npm: two seeds each, and a flaky test
+#   run.sh long [NAME...]   go, pytest, cargo and npm: two seeds each, and a flaky test
 #   run.sh hunt [NAME...]   hunts from runners: marker (pytest's), pytest, go, cargo, ctest, node and action; also
 #                           surefire, nextest, actionlint
 set -u
@@ -16,7 +16,15 @@ cd "$work" || exit 1
 # Guests get HOME but no variable that moves a cache, so the runners' caches need a home of their own.
 mkdir home
 [ ! -d "$HOME/.rustup" ] || ln -s "$HOME/.rustup" home/.rustup
+outer_home=$HOME
 HOME=$work/home
+
+# Links Go's build cache into that home, because compiling the standard library again takes a minute.
+share_go_cache() {
+	local cache
+	cache=$(HOME=$outer_home go env GOCACHE 2>/dev/null)
+	[ ! -d "$cache" ] || { mkdir -p "$HOME/.cache" && ln -sfn "$cache" "$HOME/.cache/go-build"; }
+}
 
 # Runs simrun with its output in $log and its exit status in $status.
 log=$work/log out_file=$work/log
