@@ -3,7 +3,7 @@
  * bank talk PORT PARTS  writes each part, with | for CRLF, and prints all replies; an empty part waits for a second
  * bank pay              makes three payments, with retries
  *
- * BUG selects a planted bug.
+ * BUG selects a planted bug. If RESTARTS is set, the server can bind its port again after a crash.
  */
 #include <arpa/inet.h>
 #include <signal.h>
@@ -79,6 +79,8 @@ static int serve(void)
 	const int listener = socket(AF_INET, SOCK_STREAM, 0);
 
 	books = mmap(NULL, sizeof *books, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (getenv("RESTARTS"))
+		setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
 	if (bind(listener, (const struct sockaddr *)&a, sizeof a) || listen(listener, 16))
 		return 1;
 	for (;;) {

@@ -50,7 +50,7 @@ jq '.bounds = {faults: {"late-message": true}}' late.json >narrow.json
 succeeds 'other faults stay within the bounds' simrun retest -runs 20 narrow.json
 
 if [ "${1-}" = soak ]; then
-	settings timeout=300 key=7 expected=2 "other='call PUT'"
+	settings timeout=300 key=7 expected=2 "other='call PUT'; export RESTARTS=1"
 	answers 0 'the fix passes beside a bug at another message' 'other faults at the pinned message: ([0-9]{1,2}) of \1$' \
 		simrun retest -runs 64 -j 1 -json "$json" late.json
 	equal 'after these kinds' "$(jq -r '.plan[]' "$json" | cut -d : -f 1 | sort -u | grep -v reseed | xargs)" \
