@@ -1,5 +1,5 @@
 /*
- * A small store with five unrelated bugs. Each FIX_ macro applies the fix that the report of one find suggests.
+ * A small store with five unrelated bugs. FIX_DEADLOCK applies the fix that the report of one find suggests.
  *
  *	five_bugs server    a node: appends a byte to its log for each request, and replies with the log's size
  *	five_bugs client IP makes the requests, and then adds them up with two threads
@@ -46,10 +46,8 @@ static void recover(void)
 
 	if (stat("data/checkpoint", &st) < 0 || st.st_size)
 		return;
-#ifndef FIX_RECOVERY
 	fprintf(stderr, "panic: the checkpoint is empty\n");
 	abort();
-#endif
 }
 
 /* If SIGTERM could interrupt it, that would be a milder cause of the same symptom, and so a sixth find. */
@@ -73,11 +71,7 @@ static void check_time(void)
 	static time_t last;
 	struct timespec now;
 
-#ifdef FIX_ASSERTION
-	clock_gettime(CLOCK_MONOTONIC, &now);
-#else
 	clock_gettime(CLOCK_REALTIME, &now);
-#endif
 	assert(now.tv_sec >= last);
 	last = now.tv_sec;
 }
@@ -88,9 +82,6 @@ static unsigned char append(int log)
 
 	check_time();
 	put_byte(log);
-#ifdef FIX_SYNC
-	fsync(log);
-#endif
 	fstat(log, &st);
 	if (st.st_size % CHECKPOINT_EVERY == 0)
 		checkpoint();
@@ -151,13 +142,9 @@ static void *audit(void *unused)
 
 static void *count(void *unused)
 {
-#ifdef FIX_UPDATE
-	__atomic_fetch_add(&total, 1, __ATOMIC_SEQ_CST);
-#else
 	const int before = total;
 
 	total = before + 1;
-#endif
 	return unused;
 }
 

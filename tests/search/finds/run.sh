@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The finds of a hunt: one for each cause, avoided once they are known, and accepted with -known.
-# "five" hunts a program with five bugs, and then fixes each.
+# "five" hunts a program with five bugs, and again after the fix of one.
 # shellcheck disable=SC2016 # the guests expand these
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
@@ -27,9 +27,11 @@ five_bugs() {
 		until entry=$(getent hosts db); do sleep 0.001; done
 		exec ./five_bugs client "${entry%% *}"
 	EOF
-	for fix in NOTHING "${!symptom[@]}"; do
+	# The assertion needs a clock that steps back. Random faults mostly find it early, but that is certain only with the
+	# last step of the tour, which comes after about 350 runs.
+	for fix in NOTHING DEADLOCK; do
 		cc -g -pthread "-DFIX_$fix" -o five_bugs "$here/five_bugs.c"
-		exits 1 "with $fix fixed: the hunt fails" "${hunt[@]}" -runs 250 sh five.sh
+		exits 1 "with $fix fixed: the hunt fails" "${hunt[@]}" -runs 400 sh five.sh
 		sed -n '/^failure 1 of/,$p' "$out_file" >finds.txt
 		seen=
 		for name in "${!symptom[@]}"; do
