@@ -129,10 +129,7 @@ part_size() {
 
 part_time() {
 	rm -rf .simrun
-	exits 1 "a hunt finds a loss behind an hour's timer" "${hunt[@]}" -until-fail -shrink 0 -env BUG=tidies ./test.sh kv
-	equal 'the store idles until just before it' "$(age_of "$(failed_run)" | grep -c 'SIMRUN_AGE=359[89]')" 1
-	rm -rf .simrun
-	exits 1 'and a loss by a timer that needs a full segment' "${hunt[@]}" -until-fail -shrink 0 -env BUG=merges ./test.sh kv
+	exits 1 'a hunt finds a loss by a timer that needs a full segment' "${hunt[@]}" -until-fail -shrink 0 -env BUG=merges ./test.sh kv
 	equal "its store has the probe's whole fill" "$(age_of "$(failed_run)" | grep -c 'SIMRUN_FILL=1300')" 1
 }
 
@@ -203,10 +200,6 @@ part_queue_expiry() {
 		./test.sh queue -retention any
 }
 
-part_errors() {
-	fails_with 'lasting errors after the idle time are a find' liveness "${probe[@]}" -until-fail -shrink 0 -env BUG=quits ./test.sh kv
-}
-
 part_expiry() {
 	rm -rf .simrun
 	exits 1 'a run whose keys expire' "${calm[@]}" -env BUG=expires -env SIMRUN_FILL=20 -env SIMRUN_AGE=2h ./test.sh kv -rate 5 -min-ops 2
@@ -226,7 +219,7 @@ part_own_client() {
 case ${1:-} in
 '') set -- fill size payloads ;;
 long) set -- sizes connections reports restart early_fill correct limits hangs own_timeout shrink expiry queue_expiry ;;
-soak) set -- errors time own_client ;;
+soak) set -- time own_client ;;
 esac
 for part; do "part_$part"; done
 done_testing

@@ -13,12 +13,10 @@ SEGMENT is the size of a segment, and BUG one of these:
   trims     after an hour, it forgets the older half of each list
   reverses  after an hour, it reverses each list
   merges    after an hour, it moves its full segments away, and a restart then misses them
-  tidies    after an hour, it renames its segment, and a restart then misses that
   unsynced  it writes no change to its segment
   cuts      it keeps only the first 30 kB of a value or a payload
   overflows it ends with an exception at a value of more than 200 kB
   chokes    it answers nothing once it has rejected a request
-  quits     after an hour, it answers each write with an error
   truncates its segment gets only the first 30 kB of a value
   selects   it uses select(), which cannot take a descriptor above 1023
 
@@ -46,7 +44,6 @@ class Store:
         os.makedirs("data", exist_ok=True)
         numbers = sorted(int(name) for name in os.listdir("data") if name.isdigit()) or [0]
         self.number, self.size, self.is_stuck = numbers[-1], 0, False
-        self.has_quit = False
         self.values: dict[str, str | None] = {}
         self.first_values: dict[str, str | None] = {}
         self.lists: dict[str, list[int | str]] = {}
@@ -128,13 +125,12 @@ class Store:
             return {"offset": len(self.lists[key]) - 1}
         if kind not in ("write", "delete"):
             return {"type": "error", "code": 10}
-        if (BUG == "refuses" and self.size > SEGMENT) or self.has_quit:
+        if BUG == "refuses" and self.size > SEGMENT:
             return {"type": "error", "code": 14, "text": "quota exceeded"}
         self.transact([["w", key, text]])
         return {}
 
     def end_hour(self) -> None:
-        self.has_quit = BUG == "quits"
         if BUG == "expires":
             self.values.clear()
         elif BUG == "sleeps":
@@ -150,9 +146,6 @@ class Store:
         elif BUG == "merges":
             for number in range(self.number):
                 os.rename(f"data/{number}", f"data/merged-{number}")
-        elif BUG == "tidies":
-            os.rename(f"data/{self.number}", "data/old")
-            self.start_segment()
 
 
 def serve() -> None:

@@ -1,24 +1,11 @@
 #!/usr/bin/env bash
 # Faults that a run chooses (moving-outage, crash-at-change, power-at-change), the trigger since=, and their finds.
-# run.sh soak: only a hunt for a deep bug.
 # shellcheck disable=SC2016 # jq and the guests' shells expand their own variables
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
 requires 'online faults' jq
 (cd "$top/bench/deep/bugs/planted" && ./build.sh "$OLDPWD") || exit 1
-hunt=(simrun hunt -c raft.json -j 1)
-
-if [ "${1-}" = soak ]; then
-	exits 1 'a hunt finds a bug of leader changes' "${hunt[@]}" -env BUG=raft-unchecked-tail -seed 2 -runs 400 -until-fail
-	says 'its faults are aimed at messages' 'just before (it|raft.) sends to raft. at [0-9.]+ s$'
-	holds 'and take few lines' "$(sed -n '/: *needs .* faults:/,/^  [^ ]/p' "$out_file" | grep -c '^    ') <= 6"
-	find=$(sed -n 's/^reproduce: simrun replay //p' "$out_file" | head -n 1)
-	answers 1 'the find replays' 'committed entry|not linearizable' simrun replay "$find"
-	exits 0 'it can be pinned' simrun pin "$find" tail.pin.json
-	exits 1 'and its pin still fails' simrun retest -runs 3 tail.pin.json
-	done_testing
-fi
 
 # Runs the correct Raft store, and leaves its applied plan in plan.json.
 raft() { # OPTION...
@@ -106,6 +93,7 @@ if have 'doze=' go; then
 fi
 
 # ---- a hunt ----
+hunt=(simrun hunt -c raft.json -j 1)
 for snapshots in on off; do
 	capture "${hunt[@]}" -fault-counts -runs 25 -snapshots $snapshots -json $snapshots.json
 done

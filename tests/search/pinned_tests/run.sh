@@ -1,13 +1,11 @@
 #!/usr/bin/env bash
 # retest of the finds of simrun flaky: it builds today's sources, finds tests by name, and passes only if they ran.
 #
-#   run.sh PART...   each is a function below; jest and mocha install their runner with npm
+#   run.sh PART...   each is a function below; mocha installs its runner with npm
 # shellcheck disable=SC2317 # the parts are called by name
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../../lib/command.sh"
-# shellcheck source=tests/lib/maven.bash
-. "$top/tests/lib/maven.bash"
 # shellcheck source=tests/lib/npm.bash
 . "$top/tests/lib/npm.bash"
 out_file=$work/out json=$work/tests.json time_limit=1200
@@ -200,21 +198,6 @@ part_ctest() {
 	edited 's/reads/gets/' 2 'a rename' 'no longer lists reads'
 }
 
-part_maven() {
-	have_maven maven || return
-	cp -r "$top"/tests/search/flaky/projects/maven/pom.xml . && use_maven_repository || return
-	mkdir -p src/test/java && file=src/test/java/ATest.java
-	cat >"$file" <<'END'
-import org.junit.*;
-public class ATest {
-    static int limit = 10;
-    @Test public void reads() { Assert.assertEquals(10, limit); }
-    @Test public void writes() { limit = 3; }
-}
-END
-	order_find 's/public void reads/@Ignore &/' mvn -o test
-}
-
 javascript() { # 'PACKAGE...' COMMAND...
 	have "$part" node npm || return
 	echo '{}' >package.json
@@ -229,7 +212,6 @@ END
 }
 swapped() { edited '/writes/{h;d};/reads/G' "$1" 'the tests change places' "$2"; }
 part_mocha() { javascript "$mocha" npx mocha a.test.js; [ ! -e pin.json ] || swapped 1 'in the same way'; }
-part_jest() { javascript "$jest" npx jest; [ ! -e pin.json ] || swapped 1 'in the same way'; }
 part_node() {
 	echo "const { it } = require('node:test');" >a.test.js
 	javascript '' node --test

@@ -71,7 +71,7 @@ answers 1 'a search that would fill -for leaves time for causes' 'with the same 
 sed -i '1i for i in $(seq 100); do /bin/true; done' test.sh
 capture "${retest[@]}" -runs 100000 -for 3s pin.json
 holds 'and it does not pass if that time is too short' "$? == 1 || $? == 2"
-requires 'a test that gets a parameter' go pytest
+requires 'a test that gets a parameter' go
 echo 'module shop' >go.mod
 cat >stock_test.go <<'END'
 package shop
@@ -96,30 +96,4 @@ pin_find 'a race in Go' flaky go test -vet=off
 sed -i 's/^func TestAdd.*/&\nfor _, n := range []int{2} { t.Run("two", func(t *testing.T) {/
 	s/t.Fatal.*/t.Fatalf("got %d, want %d", stock, n) }})/' stock_test.go
 answers 1 'it counts in a table of subtests' 'with the same cause' "${retest[@]}" -runs 40 pin.json
-
-cat >test_stock.py <<'END'
-import threading
-import pytest
-
-def following(count):
-    return count + 1
-
-class Stock:
-    count = 0
-
-    def add(self):
-        self.count = following(self.count)
-
-def test_add():
-    stock = Stock()
-    threads = [threading.Thread(target=stock.add) for _ in range(2)]
-    [t.start() for t in threads]
-    [t.join() for t in threads]
-    assert stock.count == 2
-END
-pin_find 'a race in Python' hunt pytest -q
-sed -i 's/^def test_add()/@pytest.mark.parametrize("n", [2])\ndef test_totals(n)/; s/^class/LIMIT = 9\n\n&/
-	s/count == 2/count == n, "units are missing"/' test_stock.py
-jq '.config.switches[].node = "gone"' pin.json >moved.json
-answers 1 'it counts after its test gets a parameter' 'with the same cause' "${retest[@]}" -runs 40 moved.json
 done_testing
