@@ -12,7 +12,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/uio.h>
 #include <unistd.h>
 
 enum { KEYS = 1001, VALUE_MAX = 2 << 20, SECTOR = 512 };
@@ -88,13 +87,27 @@ static void recover(void)
 	exit_unless(!ftruncate(log_fd, log_end) && !fsync(log_fd) && !fsync(open(".", O_RDONLY)));
 }
 
+/* Continues after a short write, so that a full disk gives its errno. */
+static void write_whole(const char *from, size_t n, off_t offset)
+{
+	for (size_t done = 0; done < n;) {
+		const ssize_t wrote = pwrite(log_fd, from + done, n - done, offset + (off_t)done);
+
+		exit_unless(wrote > 0);
+		done += (size_t)wrote;
+	}
+}
+
 static void append(const struct simrun_request *r)
 {
+	static char record[sizeof(struct header) + VALUE_MAX];
 	struct header h = {(uint32_t)r->key, (uint32_t)r->length, 0};
-	const struct iovec parts[] = {{&h, sizeof h}, {(void *)r->text, r->length}};
 
 	h.checksum = checksum(&h, r->text);
-	exit_unless(pwritev(log_fd, parts, 2, log_end) == (ssize_t)(sizeof h + r->length));
+	memcpy(record, &h, sizeof h);
+	if (r->length)
+		memcpy(record + sizeof h, r->text, r->length);
+	write_whole(record, sizeof h + r->length, log_end);
 	if (h.length || !has_bug("tombstone"))
 		exit_unless(!fsync(log_fd));
 	index_record(&h);

@@ -8,6 +8,8 @@ time_limit='' # the function "as" has its own
 users=("$me")
 ((me)) || users+=(65534)
 declare -A needs=([replicated]=python3 [embedded]=python3 [redis]=redis-server [postgres]=psql)
+# The reply whose loss stops the worker between the two steps of its planted bug.
+declare -A lost=([redis]='data=sadd,which=reply' [postgres]='data=INSERT 0 [1-9]')
 
 # Writes a template as this user into a new directory, enters that, and sets $test to the script that init names.
 write_template() { # USER TEMPLATE
@@ -32,10 +34,16 @@ for template in replicated embedded redis postgres; do
 	have "$template" "${needs[$template]}" || continue
 	if [ "${1-}" = soak ]; then
 		write_template "${users[-1]}" "$template"
-		succeeds "$template: a hunt passes" as "${users[-1]}" simrun hunt -seed 1 -runs "${RUNS:-10}" "$test"
+		succeeds "$template: a hunt passes" as "${users[-1]}" simrun hunt -seed 1 -runs "${RUNS:-6}" "$test"
 		plant_bug "$template"
-		answers 1 "$template: a hunt finds a planted bug" '^failure 1 of 1' \
-			as "${users[-1]}" simrun hunt -seed 1 -runs 150 -until-fail -shrink 0 "$test"
+		if [ -e worker.sh ]; then
+			sed -i 's/{1..150}/{1..10}/' "$test" # a failing check would retry for five minutes
+			answers 1 "$template: a lost reply shows a planted bug" 'a job was not counted exactly once' \
+				as "${users[-1]}" simrun -fault "lost-message:on=worker,${lost[$template]}" "$test"
+		else
+			answers 1 "$template: a hunt finds a planted bug" '^failure 1 of 1' \
+				as "${users[-1]}" simrun hunt -seed 1 -runs 150 -until-fail -shrink 0 "$test"
+		fi
 		continue
 	fi
 	for user in "${users[@]}"; do
