@@ -17,7 +17,7 @@ explore=(-disk posix -explore crashes:2)
 growth() { # SEED...
 	for seed; do
 		answers 1 "seed $seed: a hunt soon finds the one commit that grows the file" 'SIGABRT|shorter than' \
-			simrun hunt -c growth.json -seed "$seed" -runs 25 -shrink 0 -until-fail -j 1
+			simrun hunt -c growth.json -seed "$seed" -runs "${runs:-25}" -shrink 0 -until-fail -j 1
 	done
 }
 
@@ -89,7 +89,8 @@ snapshots() {
 
 case ${1-} in
 more)
-	growth 2 3
+	# Only ext4 and xfs show this bug, so a first try on btrfs must not use up the pair.
+	runs=50 growth 2 3 4
 	hunts
 	explore_all
 	variations

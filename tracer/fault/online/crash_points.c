@@ -228,15 +228,19 @@ struct choice {
 };
 
 /*
- * Returns whether the variant keeps the pending names but loses the writes, on xfs or btrfs. That leaves an empty file
- * where ext4 leaves zeros, so it is a pair of its own.
+ * Returns whether the variant leaves another state on the run's file system than on ext4, and so is a pair of its own.
+ * On xfs and btrfs, the loss of only the writes leaves an empty file where ext4 leaves zeros. On btrfs, the loss of a
+ * change of size also takes the later writes, which ext4 can keep.
  */
-static bool leaves_empty_file(const struct point *at, enum variant v)
+static bool differs_from_ext4(const struct point *at, enum variant v)
 {
 	const struct run_config *cfg = at->c->sim->cfg;
 
-	return v == LOSE_ACTION + DISK_WRITES && (cfg->disk == DISK_XFS || cfg->disk == DISK_BTRFS) &&
-	       run_has(cfg, BEHAVIOUR_PAIRS_OF_ALL_ERRORS);
+	if (!run_has(cfg, BEHAVIOUR_PAIRS_OF_ALL_ERRORS))
+		return false;
+	if (v == LOSE_ACTION + DISK_RESIZES)
+		return cfg->disk == DISK_BTRFS;
+	return v == LOSE_ACTION + DISK_WRITES && (cfg->disk == DISK_XFS || cfg->disk == DISK_BTRFS);
 }
 
 /*
@@ -251,7 +255,7 @@ static struct choice least_tried(struct crash_points *p, const struct point *at,
 
 	for (unsigned left = variants & p->node[at->node->index].variants; left; left &= left - 1) {
 		const enum variant v = (enum variant)__builtin_ctz(left);
-		const uint64_t hash = mix_word(v >= CALL_ERROR ? site : cls, v + VARIANTS * leaves_empty_file(at, v));
+		const uint64_t hash = mix_word(v >= CALL_ERROR ? site : cls, v + VARIANTS * differs_from_ext4(at, v));
 		const uint32_t key = crash_pair_key(hash, variant_family(v), at->in_recovery);
 		const uint64_t tries = map_count(&p->tries, key), rank = tries * (v > CRASH_DATA ? RARER : 1);
 
