@@ -15,6 +15,7 @@
 #include "binary/memo.h"
 #include "run/config/fault_config.h"
 #include "run/files_request.h"
+#include "run/observed.h"
 #include "run/result.h"
 #include "trial/worker.h"
 
@@ -191,9 +192,22 @@ static void describe_lines(const struct buf *a, const struct buf *b, struct buf 
 	buf_adds(out, "]");
 }
 
+/* Returns a copy of the run's observations without its expenses, which are wall-clock times. The caller clears it. */
+static struct buf repeatable_observations(const struct run_result *r)
+{
+	struct buf copy = {};
+
+	if (r->observed.len < sizeof(struct observed_summary))
+		return copy;
+	buf_add(&copy, r->observed.data, r->observed.len);
+	memset(copy.data + offsetof(struct observed_summary, expenses), 0, sizeof(struct expenses));
+	return copy;
+}
+
 static void describe_difference(const struct outcome *x, const struct outcome *y, struct buf *out)
 {
 	const struct run_result *a = &x->res, *b = &y->res;
+	struct buf seen_a = repeatable_observations(a), seen_b = repeatable_observations(b);
 	const struct {
 		const char *name;
 		const struct buf *a, *b;
@@ -208,7 +222,7 @@ static void describe_difference(const struct outcome *x, const struct outcome *y
 		{"power losses", &a->disks, &b->disks},
 		{"crash points", &a->survey, &b->survey},
 		{"crash pairs", &a->crash_pairs, &b->crash_pairs},
-		{"observations", &a->observed, &b->observed},
+		{"observations", &seen_a, &seen_b},
 		{"switches", &a->threads, &b->threads},
 		{"store profile", &a->stores, &b->stores},
 		{"edges", &a->edges, &b->edges},
@@ -219,6 +233,8 @@ static void describe_difference(const struct outcome *x, const struct outcome *y
 			buf_adds(out, texts[i].name);
 			describe_lines(texts[i].a, texts[i].b, out);
 		}
+	buf_clear(&seen_a);
+	buf_clear(&seen_b);
 	if (out->len)
 		return;
 	if (a->cls != b->cls || strcmp(a->message, b->message) != 0)
