@@ -16,6 +16,11 @@ tests_of() { # GROUP/FOLDER
 	if ((format < 4)); then echo "$release/tests/${1#*/}"; else echo "$release/tests/$1"; fi
 }
 
+# Writes images.tar for the example "uploads". The releases' own scripts could pack libraries that an image does not find.
+build_uploads() {
+	python3 "$top/tests/network/compose/example_images.py" images.tar uploads || exit 1
+}
+
 compile() { # PROGRAM SOURCE [FLAG...]
 	gcc -D_GNU_SOURCE -O1 -pthread -I"$release/sdk/c" -I"$release/examples/lib" -o "$1" "${@:2}" sdk.o || exit 1
 }

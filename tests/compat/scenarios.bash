@@ -5,7 +5,7 @@
 
 enter_with compose
 cp -r "$release/examples/compose/uploads/." . && sed -i 's/-for 10s/-for 2s/' test.sh || exit 1
-python3 "$(tests_of network/compose)/example_images.py" images.tar uploads || exit 1
+build_uploads
 compose=(-compose compose.json -images images.tar)
 as=(env "XDG_CACHE_HOME=$work/cache")
 recorded 'a Compose file' 'all(.verdict == "pass")' "${compose[@]}" -faults none ./test.sh

@@ -52,7 +52,7 @@ equal 'a long outage: its plan keeps the mark' "$(jq -r '.faults[].may_exhaust_c
 
 enter_with compose-pin
 cp -r "$release/examples/compose/uploads/." . && sed -i 's/-for 10s/-for 1s/' test.sh || exit 1
-python3 "$(tests_of network/compose)/example_images.py" images.tar uploads || exit 1
+build_uploads
 as=(env "XDG_CACHE_HOME=$work/cache")
 unsafe=(-j 1 -seed 1 -compose compose.json -images images.tar -shrink 0 -env UNSAFE=1 -faults power ./test.sh)
 hunted 'a Compose project' '.[1].faults | any(.kind == "power")' "${unsafe[@]}"

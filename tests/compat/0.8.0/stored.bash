@@ -46,7 +46,7 @@ opens 'an undone read'
 
 enter_with compose-origin
 cp -r "$release/examples/compose/uploads/." . && sed -i 's/-for 10s/-for 1s/' test.sh || exit 1
-python3 "$(tests_of network/compose)/example_images.py" images.tar uploads || exit 1
+build_uploads
 as=(env "XDG_CACHE_HOME=$work/cache")
 hunted 'a Compose project' '.[0] | has("compose")' \
 	-j 1 -seed 1 -compose compose.json -images images.tar -shrink 0 -env UNSAFE=1 -faults power ./test.sh
