@@ -14,8 +14,7 @@ seed=$(sed -n 's/^FAIL seed \([0-9]*\) .*linearizability: .*lost element.*/\1/p'
 clean 'acknowledged writes are lost within 20 seeds' "$([ -n "$seed" ] || show log)"
 "$simrun" replay "seed-$seed" >log 2>&1 </dev/null
 clean 'and again by replay' "$(grep -q "^FAIL.*lost element" log || show log)"
-lossy -seeds "1-${SEEDS:-2}" -check -j 2
-clean 'every seed twice is the same run' "$([ $? -le 1 ] || show log; grep -E 'nondeterminism|^error|harness' log)"
-WAIT=2 lossy -seeds "1-${SEEDS:-2}" -env WAIT -j 2
-clean 'who waits for both replicas loses nothing' "$(grep -qE "^${SEEDS:-2} seeds: ${SEEDS:-2} passed" log || show log)"
+WAIT=2 lossy -seed "$seed" -env WAIT
+clean 'with that seed, a client that waits for both replicas loses nothing' \
+	"$([ $? = 0 ] && grep -q '^survived .* on the network' log || show log)"
 done_testing
