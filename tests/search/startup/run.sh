@@ -154,6 +154,7 @@ postgres() {
 	local bin as=()
 	bin=$(dirname "$(find /usr/lib/postgresql -name initdb | head -n 1)")
 	requires PostgreSQL "$bin/initdb"
+	rm -rf .simrun # it may belong to root
 	[ "$(id -u)" != 0 ] || as=(setpriv --reuid 65534 --regid 65534 --clear-groups)
 	"${as[@]}" "$bin/initdb" -A trust -N -U test -D db >/dev/null
 	cat >test.sh <<END
