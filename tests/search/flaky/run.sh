@@ -127,8 +127,10 @@ def load_tests(loader, tests, pattern):
     return tests
 END
 	exits 2 'unittest: load_tests' simrun flaky -runs 2 -timeout 5m -json "$json" python3 -m unittest discover -s made
+	# Python 3.15 also reports each example of a doctest, as a subtest.
 	equal 'unittest: a doctest and tests with parameters run as they were made; no function is called natively' \
-		"$(jq -r .result "$json" | sort | xargs) $(find . -name called | wc -l)" 'always-fails passed passed passed 0'
+		"$(jq -r 'select(.test != "test_made.documented [0]").result' "$json" | sort | xargs) $(find . -name called | wc -l)" \
+		'always-fails passed passed passed 0'
 }
 
 short_summary() {
