@@ -17,7 +17,7 @@ seconds=${1:-60} names=${*:2} seed=${SEED:-$((RANDOM + 1))} out=build/fuzz
 [ "$seconds" != sample ] || seed=${SEED:-1}
 echo "# seed $seed"
 guided=(base vclock kernel netsim checker)
-flags=(-g -O1 -std=gnu23 -I. -D_GNU_SOURCE -DSIMRUN_SAN -fno-omit-frame-pointer -fno-sanitize-recover=undefined -w)
+flags=(-g -O1 -std=gnu23 -I. -D_GNU_SOURCE -DSIMRUN_SAN '-DSIMRUN_VERSION="fuzz"' -fno-omit-frame-pointer -fno-sanitize-recover=undefined -w)
 # NULL + 0 stands for an empty list in many places. The next C allows it; clang's sanitizer cannot tell it from others.
 clang=(clang-22 "${flags[@]}" '-fsanitize=fuzzer-no-link,address,undefined' -fno-sanitize=pointer-overflow)
 [ "$seconds" != sample ] || clang+=(-O0) # compiling takes longer than the sample
