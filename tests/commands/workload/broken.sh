@@ -26,6 +26,8 @@ END
 echo '{"faults_after_setup": true, "duration": "2s"}' >test.json
 # The store returns for the final phase, so no later write hides a loss.
 crash=(-faults none -fault 'crash:node=db,at=1.7s,downtime=1h')
+# A retest also tries the pin's outage at the start of the load, where a long one would leave too few operations.
+brief_crash=(-faults none -fault 'crash:node=db,at=1.9s,downtime=150ms')
 
 allowed() {
 	case $workload/$bug in
@@ -65,7 +67,7 @@ under_hunt() { cell hunt -j 1 -until-fail -runs "$runs" -shrink 0 -faults crash 
 
 # The fix of one bug has brought in another.
 under_retest() {
-	[ -d forget ] || pin forget "${crash[@]}"
+	[ -d forget ] || pin forget "${brief_crash[@]}"
 	cell retest -j 1 -until-fail -runs "$runs" forget/pin.json
 }
 
@@ -73,7 +75,7 @@ under_retest() {
 under_known() {
 	case $bug in
 	sticky | no-commit | throw)
-		[ -d forget ] || pin forget "${crash[@]}"
+		[ -d forget ] || pin forget "${brief_crash[@]}"
 		under_hunt -known forget
 		;;
 	*)
