@@ -30,7 +30,7 @@ int main(int argc, char **argv)
 
 	pthread_create(&thread, NULL, finish_later, NULL);
 	while (!done)
-		if (unmaps ? munmap(map(), LARGE) : madvise(kept, 4096, MADV_FREE))
+		if (unmaps ? munmap(kept, LARGE) : madvise(kept, 4096, MADV_FREE))
 			return 1;
 	return pthread_join(thread, NULL);
 }
