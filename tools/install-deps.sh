@@ -38,12 +38,13 @@ ci=(lintian pkg-config dwz mold libdebuginfod1
 # Other builds of the nodejs package include npm, and conflict with Debian's npm package.
 [ -e /usr/bin/npm ] || ci+=(npm)
 soak=(mariadb-server rsync xz-utils valgrind qemu-system-x86 busybox-static cpio e2fsprogs dosfstools debootstrap
-	wget skopeo umoci socat strace fio xfsprogs btrfs-progs ruby ruby-rspec chromium-headless-shell)
+	wget skopeo umoci socat strace fio xfsprogs btrfs-progs ruby ruby-rspec chromium-headless-shell
+	openssh-server openssh-client)
 if [ "$HOSTTYPE" = x86_64 ]; then
 	ci+=(gcc-aarch64-linux-gnu libc6-dev-arm64-cross)
 	soak+=(qemu-system-arm)
 fi
-services=(fio redis-server etcd nats-server memcached nginx mosquitto postgresql mariadb munge slurmctld slurmd)
+services=(fio redis-server etcd nats-server memcached nginx mosquitto postgresql mariadb munge slurmctld slurmd ssh)
 
 die() { # STATUS MESSAGE
 	echo "install-deps.sh: $2" >&2
