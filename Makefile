@@ -1,7 +1,7 @@
 # simrun. Targets: all (default), check, check-changed, check-long, check-san, check-systems, soak, bench, lint, fuzz, clean.
 # packaging/rules.mk: schemas, manual, install, uninstall, deb, dist, bindist.
 # SAN=1: with ASan and UBSan. PARTS="NAME...": only these suites of tests/suites.tsv, or those of these folders.
-VERSION := 0.9.0
+VERSION := 0.10.0
 PREFIX ?= /usr/local
 DESTDIR ?=
 # simrun is C23, which the gcc of Debian 12 and 13 does not support well enough.
