@@ -1,4 +1,5 @@
-// Two goroutines use a map without pause while the main goroutine sleeps and collects garbage.
+// Two goroutines use a map without pause while the main goroutine sleeps and collects garbage. They stop storing after
+// the first keys, because a loop that goes on allocating makes syscalls, and so is never preempted as a busy loop.
 package main
 
 import (
@@ -19,8 +20,8 @@ func main() {
 		go func() {
 			defer workers.Done()
 			for i := 0; !done.Load(); i++ {
-				if i%1000 == 0 {
-					table.Store(i%64, i)
+				if i < 64 {
+					table.Store(i, i)
 				}
 				table.Load(i % 61)
 			}
