@@ -16,5 +16,5 @@ clean 'acknowledged writes are lost within 20 seeds' "$([ -n "$seed" ] || show l
 clean 'and again by replay' "$(grep -q "^FAIL.*lost element" log || show log)"
 WAIT=2 lossy -seed "$seed" -env WAIT
 clean 'with that seed, a client that waits for both replicas loses nothing' \
-	"$([ $? = 0 ] && grep -q '^survived .* on the network' log || show log)"
+	"$({ [ $? = 0 ] && grep -q '^survived .* on the network' log; } || show log)"
 done_testing

@@ -33,7 +33,10 @@ says 'the find is explained' '^  (cause|fault):  a crashes'
 start 1
 kill -KILL $!
 wait $! 2>/dev/null
-answers 1 'a find replays after SIGKILL during its shrinking' 'started twice' simrun replay .simrun/hunt-*[0-9]
+# The hunt may have stored a second failure before the signal arrived.
+for run in .simrun/hunt-*[0-9]; do
+	answers 1 'a find replays after SIGKILL during its shrinking' 'started twice' simrun replay "$run"
+done
 
 echo '{"faults_after_setup": true}' >setup.json
 late=(-j 1 -runs 2 -shrink 0 -fault 'start-delay:node=a,for=2s' sh -c
