@@ -173,7 +173,7 @@ check-long check-systems soak: all guests $(B)/simrun-debug $(B)/simrun-metered 
 	tests/check.sh -tier $@ $(PARTS)
 
 check-san: guests
-	$(MAKE) --no-print-directory SAN=1 all units build-san/simrun-debug
+	$(MAKE) --no-print-directory SAN=1 all build-san/simrun-debug
 	SIMRUN=build-san/simrun tests/check.sh -tier $@ $(PARTS)
 
 bench: all $(B)/simrun-debug
