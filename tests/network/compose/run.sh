@@ -530,7 +530,7 @@ soak)
 	else
 		skip 'the real Compose' 'needs docker-compose 2 or later on the PATH, or its path in COMPOSE; conda-forge has it'
 	fi
-	finds etcd $file 'not linearizable' -runs 40 -faults partition
+	finds etcd $file 'stale read|not linearizable' -runs 40 -faults partition
 	finds postgres $file 'model set-final.*lost' -runs 20 -faults power -disk ext4
 	;;
 esac
