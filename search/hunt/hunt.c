@@ -16,9 +16,9 @@
 #include "store/rundir/claim.h"
 #include "store/pack/folder.h"
 #include "store/rundir/bounds.h"
+#include "store/rundir/run_list.h"
 
 #include <ctype.h>
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -502,18 +502,6 @@ static int open_memory(struct hunt *h, struct err *e)
 	return rc;
 }
 
-/* Returns -1 with *e if the hunt could not store a failing run. It would otherwise search, and then lose its find. */
-static int check_writable(struct err *e)
-{
-	const bool exists = !access(RUNDIR_PARENT, F_OK);
-
-	if (!access(exists ? RUNDIR_PARENT : ".", W_OK | X_OK))
-		return 0;
-	return err_set(e, 0, "a hunt stores its finds in " RUNDIR_PARENT ", but cannot %s it (%s); %s",
-		       exists ? "write to" : "create", strerror(errno),
-		       exists ? "remove or chown it" : "start the hunt in a writable directory");
-}
-
 static int hunt(struct hunt *h)
 {
 	struct run_options *o = &h->o->run;
@@ -577,7 +565,7 @@ int hunt_run(struct hunt_options *o)
 		  o->run.max_runs ? o->run.max_runs : UINT64_MAX); /* so that shards divide the runs */
 	bounds_record(&o->run, o->max_stall_ns);
 	h.triage = (struct triage){.o = o, .en = &h.en};
-	if (check_writable(&e) < 0 || triage_open(&h.triage, &e) < 0 || open_shard(&h, &e) < 0 ||
+	if (run_list_check_writable(&e) < 0 || triage_open(&h.triage, &e) < 0 || open_shard(&h, &e) < 0 ||
 	    open_memory(&h, &e) < 0)
 		printable_error(e.msg);
 	else

@@ -135,6 +135,17 @@ const char *run_list_newest(struct err *e)
 	return list.v[list.n - 1].path;
 }
 
+int run_list_check_writable(struct err *e)
+{
+	const bool exists = !access(RUNDIR_PARENT, F_OK);
+
+	if (!access(exists ? RUNDIR_PARENT : ".", W_OK | X_OK))
+		return 0;
+	return err_set(e, 0, "simrun stores its finds in " RUNDIR_PARENT ", but cannot %s it (%s); %s",
+		       exists ? "write to" : "create", strerror(errno),
+		       exists ? "remove or chown it" : "start it in a writable directory");
+}
+
 int run_list_remove(const struct listed_run *run, struct err *e)
 {
 	/* Rename the directory first. If this process is killed, the next command removes what has that name. */

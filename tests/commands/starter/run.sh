@@ -8,8 +8,10 @@ time_limit='' # the function "as" has its own
 users=("$me")
 ((me)) || users+=(65534)
 declare -A needs=([replicated]=python3 [embedded]=python3 [redis]=redis-server [postgres]=psql)
-# The reply whose loss stops the worker between the two steps of its planted bug.
-declare -A lost=([redis]='data=sadd,which=reply' [postgres]='data=INSERT 0 [1-9]')
+# The fault that shows each planted bug. A lost reply stops a worker between its two steps.
+power=power:spec=all,policy=all-lost,at=2s
+declare -A faults=([replicated]=$power [embedded]=$power
+	[redis]='lost-message:on=worker,data=sadd,which=reply' [postgres]='lost-message:on=worker,data=INSERT 0 [1-9]')
 
 # Writes a template as this user into a new directory, enters that, and sets $test to the script that init names.
 write_template() { # USER TEMPLATE
@@ -35,14 +37,14 @@ for template in replicated embedded redis postgres; do
 	if [ "${1-}" = soak ]; then
 		write_template "${users[-1]}" "$template"
 		succeeds "$template: a hunt passes" as "${users[-1]}" simrun hunt -seed 1 -runs "${RUNS:-6}" "$test"
+		faulty=(as "${users[-1]}" simrun -fault "${faults[$template]}" "$test")
+		succeeds "$template: it passes with the fault" "${faulty[@]}"
 		plant_bug "$template"
 		if [ -e worker.sh ]; then
 			sed -i 's/{1..150}/{1..10}/' "$test" # a failing check would retry for five minutes
-			answers 1 "$template: a lost reply shows a planted bug" 'a job was not counted exactly once' \
-				as "${users[-1]}" simrun -fault "lost-message:on=worker,${lost[$template]}" "$test"
+			answers 1 "$template: a lost reply shows a planted bug" 'a job was not counted exactly once' "${faulty[@]}"
 		else
-			answers 1 "$template: a hunt finds a planted bug" '^failure 1 of 1' \
-				as "${users[-1]}" simrun hunt -seed 1 -runs 150 -until-fail -shrink 0 "$test"
+			exits 1 "$template: a power loss shows a planted bug" "${faulty[@]}"
 		fi
 		continue
 	fi

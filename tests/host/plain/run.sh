@@ -153,13 +153,16 @@ part_images() {
 		"$container" -user simrun replay "$work/find.tar"
 }
 
-part_suites() {
+# Runs other suites in containers. Each argument is a script below tests/, with its own arguments.
+relay_suites() { # SUITE...
 	local suite
-	for suite in images/run.sh images/store.sh services/run.sh compose/run.sh{,' services',' docker'}; do
-		# shellcheck disable=SC2086 # the second word is the suite's argument
-		relay "$suite" env SIMRUN_SANDBOX=plain "$top"/tests/network/$suite
+	for suite; do
+		# shellcheck disable=SC2086 # the further words are the suite's arguments
+		relay "$suite" env SIMRUN_SANDBOX=plain "$top"/tests/$suite
 	done
 }
+
+part_suites() { relay_suites network/{images/{run,store}.sh,services/run.sh,compose/run.sh{,' services',' docker'}}; }
 
 part_operations() {
 	relay root -no-landlock env SEEDS=10 "${inside[@]}" operations
@@ -170,11 +173,7 @@ part_sanitizers() { relay root "${inside[@]}" sanitizers; }
 part_guests() { relay guests env SIMRUN_SANDBOX=plain "$top/tests/guest/programs/run.sh"; }
 
 part_check() {
-	local suite
-	for suite in commands/cli/run.sh\ {cli,replay} commands/pack/run.sh search/{hunt/run.sh\ sample,crash/run.sh,shrink/run.sh}; do
-		# shellcheck disable=SC2086 # the second word is the suite's argument
-		relay "$suite" env SIMRUN_SANDBOX=plain "$top"/tests/$suite
-	done
+	relay_suites commands/cli/run.sh\ {cli,replay} commands/pack/run.sh search/{hunt/run.sh\ sample,crash/run.sh,shrink/run.sh}
 }
 
 [ $# != 0 ] || set -- guard root user pod memory replays directories images
