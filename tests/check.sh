@@ -84,7 +84,7 @@ skip_is_allowed() { # SUITE LINE
 
 # Counts the results in the log of a suite that has ended. A suite must also exit with 0 and keep to its plan.
 report() { # SUITE STATUS
-	local log=$logs/$1.log p f s=0 plan line problem='' notes='' times=''
+	local log=$logs/$1.log p f s=0 plan line problem='' notes='' times='' is_whole=1
 	p=$(grep -aE '^ok ' "$log" | grep -avc '# SKIP')
 	f=$(grep -acE '^not ok ' "$log")
 	plan=$(sed -nE 's/^1\.\.([0-9]+).*/\1/p' "$log" | tail -n 1)
@@ -98,7 +98,7 @@ report() { # SUITE STATUS
 		problem='ran no test'
 	fi
 	while IFS= read -r line; do
-		if [ -z "${FAIL_ON_SKIP-}" ] || skip_is_allowed "$1" "$line"; then
+		if skip_is_allowed "$1" "$line" || { is_whole='' && [ -z "${FAIL_ON_SKIP-}" ]; }; then
 			s=$((s + 1)) notes+="# skipped: $line"$'\n'
 		else
 			f=$((f + 1)) notes+="not ok - $1: skipped, and not in tests/allowed-skips.tsv: $line"$'\n'
@@ -114,8 +114,8 @@ report() { # SUITE STATUS
 		printf '%s' "$notes"
 	} | if [ "$f" = 0 ]; then cat; else tee -a "$logs/failures"; fi
 	passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
-	# A suite that has only skipped tests runs again, because its programs may have been installed since.
-	[[ -z $resumes || $f != 0 || $p = 0 ]] || stamp "$1" >"$logs/$1.passed"
+	# A suite with an unlisted skip runs again, because its programs may have been installed since.
+	[[ -z $resumes || $f != 0 || -z $is_whole ]] || stamp "$1" >"$logs/$1.passed"
 }
 
 # Prints what must stay the same for the result of a suite to count in a later run.

@@ -2,9 +2,11 @@
 """Measures bench/results/README.md with one build on this machine, and writes its tables.
 
 The scoreboard stores each search, so a later call makes only the missing ones. The page needs them all.
+The results belong to a binary, which names its commit. So measure copies, which the next make does not replace.
 """
 
 import argparse
+import shlex
 import signal
 import subprocess
 import sys
@@ -54,7 +56,7 @@ def stored_speed(binary: Path) -> Json:
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     add = parser.add_argument
-    add("build", nargs="?", type=Path, default=ROOT / "build", help="a folder with simrun-metered and simrun-debug")
+    add("build", type=Path, help="a folder with copies of simrun-metered and simrun-debug")
     add("--jobs", type=int, default=2, help="searches at a time; default 2")
     add("--only", action="append", choices=[*SETS, "speed"], help="measure this, and write nothing; may be repeated")
     args = parser.parse_args()
@@ -73,9 +75,8 @@ def main() -> None:
         raise CannotMeasure(f"{args.build}: the binaries are of {version} and {other}; build both again")
     sets = [SearchSet(name, str(metered), str(binary)) for name in args.only or SETS if name in SETS]
     run_commands([own.command(row) for own in sets for row in own.missing()], args.jobs)
-    if missing := [row.name for own in sets for row in own.missing()]:
-        hint = "bench/scoreboard/run.py --all --reserved --rows NAME says why"
-        raise CannotMeasure(f"no result for {', '.join(missing)}; {hint}")
+    if missing := [shlex.join(own.command(row)) for own in sets for row in own.missing()]:
+        raise CannotMeasure("\n".join(["some searches have no result; these commands say why:", *missing]))
     speed = stored_speed(binary) if not args.only or "speed" in args.only else {}
     if not args.only:
         searches = {own.name: [search for row in own.rows for search in own.stored(row)] for own in sets}

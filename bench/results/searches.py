@@ -29,7 +29,7 @@ SETS = {
     "safe settings": f"{CONTROLS} --rows '{SAFE}'",
     "libraries without a mutant": f"{CONTROLS} --rows unmutated$",
     "stores without a planted bug": f"{CONTROLS} --rows correct$",
-    "last": f"--reserved --cap {SHORT_SECONDS} --rows '{LAST}'",
+    "last": f"--reserved --rows '{LAST}'",
     "stores": f"--family stores --cap {SHORT_SECONDS}",
     "applications": "--family applications --runs 1000 --cap 20",
     "reserved flaky": "--family flaky --reserved --cap 15 --beside loops",

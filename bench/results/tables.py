@@ -47,7 +47,7 @@ def totals(scores: Column) -> list[int]:
 
 def measurement(version: str, sets: Sets, speed: Json) -> str:
     searches = [search for own in sets.values() for search in own]
-    seconds = speed["seconds"] + sum(search.cpu_seconds + search.cost.later_seconds for search in searches)
+    seconds = speed["seconds"] + sum(search.cpu_seconds for search in searches)
     line: list[object] = [version, machine(), round(seconds / 60), f"{median(s.load for s in searches):.1f}"]
     return markdown(["Version and commit", "Machine", "CPU minutes", "Median load average"], [line])
 
@@ -70,7 +70,9 @@ def libraries(readings: list[tuple[str, list[Search], float]]) -> str:
         cap = seconds or searches[0].row.cap
         for seed, own in by_seed(searches).items():
             labels = [label for s in own if s.row.library for label in s.row.library.labels(s.cost, cap)]
-            lines.append([title, f"{cap:g}", seed, *totals(scores_of(own, cap)), only_with_posix(own, cap)])
+            lines.append([title, f"{cap:g}", seed, *totals(scores_of(own, cap))])
+            # Nobody may study a reserved bug, so it is not known which of them need posix.
+            lines[-1].append("" if own[0].row.reserved else only_with_posix(own, cap))
             lines[-1] += [len(labels), *map(labels.count, kinds)]
     heading = ["Stores", "Seconds each", "Seed", "Bugs", "Shown", "Explained", "Of those, only with posix", "Finds"]
     return markdown([*heading, *(kind.capitalize() for kind in kinds)], lines)

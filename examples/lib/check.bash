@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced by the check.sh of examples with planted bugs. SEEDS: how many the correct program must pass (default 50).
-# TWICE: how many are run twice and compared (default 4). BUGS: the numbers of the planted bugs to find (default all).
+# TWICE: how many are run twice and compared (default 4). PLANTED: the numbers of the planted bugs to find (default all).
 # shellcheck source=tests/lib/command.sh
 . "$here/../../tests/lib/command.sh"
 sdk=$top/sdk seeds=${SEEDS:-50}
@@ -37,7 +37,7 @@ twice() {
 found() {
 	local bug=$1 budget=$2 class=$3 text=$4 line seed=0
 	shift 4
-	[[ " ${BUGS:-$bug} " = *" $bug "* ]] || return 0
+	[[ " ${PLANTED:-$bug} " = *" $bug "* ]] || return 0
 	while :; do
 		"$simrun" -seeds "$((seed + 1))-$budget" -until-fail -env "BUG=$bug" "$@" >"$logs/found.log" 2>&1
 		line=$(grep -m 1 '^FAIL seed' "$logs/found.log")

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # broken.sh [PERIOD [REGEX]]: the broken stores and clients of store.c, against each workload and model, under each command.
-# No cell passes unless allowed() has a reason, and the correct store always does.
+# No cell passes unless allowed() has a reason, and the correct store never fails.
 # It takes one cell in each PERIOD (default 7), so 1 takes all. REGEX selects cells by their names.
 # shellcheck disable=SC2317 # the commands are called by name
 set -u

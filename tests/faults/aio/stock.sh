@@ -44,7 +44,7 @@ part_mariadb() {
 	holds 'it lost power repeatedly' "$(grep -c 'power loss of db' .simrun/seed-1/trace.jsonl) >= 2"
 	succeeds 'random power losses' simrun "${run[@]}" -seeds 2-4 -faults power:rate=30/m,downtime=100ms -json "$work/runs.json" ./mariadb.sh
 	holds 'they happened' "$(jq -s 'map(.faults.power.effective) | add' "$work/runs.json") >= 3"
-	answers 1 'it fails if its page writes are never synced' '[Cc]orrupt|Tablespace not found|commits, [1-9][0-9]* lost' simrun "${run[@]}" \
+	answers 1 'it fails if its page writes are never synced' '[Cc]orrupt|commits, [1-9][0-9]* lost' simrun "${run[@]}" -durable setup \
 		-fault fsync-lie:node=db,call=fsync+fdatasync,path=t.ibd -fault "${power[1]},policy=all-lost" ./mariadb.sh
 	SIMRUN_DEBUG_SNAPSHOTS=3,1,$work/oracle capture "$simrun-debug" "${run[@]}" "${power[@]}" ./mariadb.sh
 	says 'its branches equal the straight run' '^same [1-9] [1-9]' "$work/oracle"

@@ -164,23 +164,23 @@ for row in 'check a true' $'check-lnog\ta\ttrue'; do
 done
 rm -r tree/tests/group
 
-# Each suite appends its name to a file. The suite b fails until it is repaired, and c only skips.
+# Each suite appends its name to a file. The suite b fails until it is repaired, and c skips one of its tests.
 printf 'soak\t%s\t%s\n' a 'printf a >>ran; echo 1..1; echo ok 1' b 'printf b >>ran; echo 1..1; [ -e repaired ] && echo ok 1' \
-	c 'printf c >>ran; echo "1..0 # SKIP why"' >tree/tests/suites.tsv
+	c 'printf c >>ran; echo 1..2; echo ok 1; echo "ok 2 # SKIP why"' >tree/tests/suites.tsv
 echo old >tree/build/libsimrun.a
 soak() { # NAME STATUS COUNTS SUITES_THAT_RUN [SUITE]
 	: >tree/ran
 	prints "soak: $1" "$2" "*"$'\n'"$3" "${runner[@]}" JOBS=1 SIMRUN=build/simrun tree/tests/check.sh -tier soak "${@:5}"
 	prints "soak: $1: runs $4" 0 "$4" cat tree/ran
 }
-soak 'a first attempt' 1 '1 passed, 1 failed, 1 skipped' abc
+soak 'a first attempt' 1 '2 passed, 1 failed, 1 skipped' abc
 touch tree/repaired
-soak 'resumes, and counts the earlier results' 0 '2 passed, 0 failed, 1 skipped' bc
+soak 'resumes, and counts the earlier results' 0 '3 passed, 0 failed, 1 skipped' bc
 soak 'repeats a named suite' 0 '1 passed, 0 failed, 0 skipped' a a
 sed -i 's/printf a/:; &/' tree/tests/suites.tsv
-soak 'repeats an edited row' 0 '2 passed, 0 failed, 1 skipped' ac
+soak 'repeats an edited row' 0 '3 passed, 0 failed, 1 skipped' ac
 echo new >tree/build/libsimrun.a
-soak 'starts again after a change of simrun' 0 '2 passed, 0 failed, 1 skipped' abc
+soak 'starts again after a change of simrun' 0 '3 passed, 0 failed, 1 skipped' abc
 echo '9 60 30' >tree/build/soak/b.time
 prints 'runner: lists the costs' 0 '# *90 CPU s  soak b*# 1.5 CPU minutes in 3 suites' tree/tests/check.sh -costs soak
 printf 'check-long\t%s\techo 1..1; echo ok 1%s\n' cheap '' costly $'\t# left to soak' >tree/tests/suites.tsv
@@ -210,7 +210,7 @@ selects 'and keeps the long suites of other files' $'check\ncheck-long b' src/lo
 selects "a suite's file selects the suites that use it" $'check a\ncheck-long a b' tests/group/a/guest.c
 unknown_claims() {
 	local word
-	grep -v '^#' "$top/tests/claims.tsv" | cut -f 2 | xargs -n 1 | sort -u | while read -r word; do
+	grep -v '^#' "$top/tests/claims.tsv" | cut -f 2 | xargs -n 1 | grep -vx ALL | sort -u | while read -r word; do
 		grep -qP "^(check|check-long|lint)\t($word\t|.*\s$word/)" "$top/tests/suites.tsv" || echo "$word"
 	done
 }
