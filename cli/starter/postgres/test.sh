@@ -10,7 +10,7 @@
 # Repeats a command until it prints the expected text. Any request can fail under faults, so every step uses this.
 await() { # EXPECTED MESSAGE COMMAND...
 	local got
-	for _ in {1..150}; do
+	for ((try = 0; try < ${tries:-150}; try++)); do
 		got=$(timeout 10 "${@:3}" 2>&1) && [ "$got" = "$1" ] && return
 		sleep 2
 	done
@@ -48,5 +48,6 @@ done
 
 # 4. Stop the faults, and check what your application promises.
 simrun quiet 1h
+tries=30 # a minute is enough without faults, and a run that fails ends sooner
 await 3 'a job was never done' psql -XAqtc 'SELECT count(*) FROM jobs WHERE done'
 await 3 'a job was not counted exactly once' psql -XAqtc 'SELECT count(*) FROM counted'

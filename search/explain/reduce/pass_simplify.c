@@ -117,18 +117,31 @@ static struct candidate with_times(void *ctx, int64_t n)
 	return c;
 }
 
+/* Tries a lasting fault at only the last message that it hits. What looks like a retry can be the next request. */
+static void try_last_message_alone(const struct series *r)
+{
+	const struct candidate c = with_range(r, r->count - 1, r->count - 1);
+
+	fault_spec_drop(&c.plan->v[r->index].spec, "lasts|times");
+	shrinker_try(r->s, &c);
+}
+
 void pass_lasting(struct shrinker *s)
 {
 	for (size_t i = 0; i < s->best.plan->n && !shrinker_spent(s); i++) {
-		struct series r = {.s = s, .index = i, .count = s->best.plan->v[i].outcome.applied};
-		const enum lasts form = fault_lasts(&s->best.plan->v[i].spec);
+		const struct plan_entry *entry = &s->best.plan->v[i];
+		const enum lasts form = fault_lasts(&entry->spec);
+		struct series r = {s, i, {.first = MAX(entry->spec.when.first, 1), .step = 1}, entry->outcome.applied};
 		struct candidate once;
 
 		if (form == LASTS_ONCE)
 			continue;
 		once = with_times(&r, 1);
-		if (!shrinker_try(s, &once) && form == LASTS_RETRIES && r.count > 2)
+		if (shrinker_try(s, &once) || form != LASTS_RETRIES || r.count < 2)
+			continue;
+		if (r.count > 2)
 			shrinker_bisect(s, &(struct bisection){&r, with_times, false}, &r.count);
+		try_last_message_alone(&r);
 	}
 }
 

@@ -41,7 +41,6 @@ for template in replicated embedded redis postgres; do
 		succeeds "$template: it passes with the fault" "${faulty[@]}"
 		plant_bug "$template"
 		if [ -e worker.sh ]; then
-			sed -i 's/{1..150}/{1..10}/' "$test" # a failing check would retry for five minutes
 			answers 1 "$template: a lost reply shows a planted bug" 'a job was not counted exactly once' "${faulty[@]}"
 		else
 			exits 1 "$template: a power loss shows a planted bug" "${faulty[@]}"
