@@ -34,13 +34,22 @@ const struct elf_symbols *vdso_image_symbols(void)
 	return symbols(SHT_DYNSYM, &exported);
 }
 
+static const Elf64_Sym *symbol_named(const struct elf_symbols *table, const char *name)
+{
+	for (size_t i = 0; i < table->n; i++)
+		if (!strcmp(elf_symbol_name(table, &table->v[i]), name))
+			return &table->v[i];
+	return nullptr;
+}
+
 uint64_t vdso_image_symbol(const char *name)
 {
 	static struct elf_symbols all;
-	const struct elf_symbols *table = symbols(SHT_SYMTAB, &all);
+	/* Arm's image is stripped, so it has only the exported symbols. */
+	const Elf64_Sym *symbol =
+		symbol_named(vdso_image_symbols(), name) ?: symbol_named(symbols(SHT_SYMTAB, &all), name);
 
-	for (size_t i = 0; i < table->n; i++)
-		if (!strcmp(elf_symbol_name(table, &table->v[i]), name))
-			return table->v[i].st_value;
-	BUG("the vDSO image has no %s", name);
+	if (!symbol)
+		BUG("the vDSO image has no %s", name);
+	return symbol->st_value;
 }
