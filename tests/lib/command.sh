@@ -132,6 +132,12 @@ reports_json() { # STATUS NAME CONDITION COMMAND...
 	fi
 }
 
+# A search ends with status 0 after so many runs, and each of them has passed. COMMAND is as for reports_json.
+passes_runs() { # RUNS NAME COMMAND...
+	reports_json 0 "$2" '.verdict == "pass"' "${@:3}"
+	equal "$2: the verdicts" "$(jq -sc 'map(.verdict // empty) | [length, unique]' "$work/results.json")" "[$1,[\"pass\"]]"
+}
+
 # Passes if the replay of a stored run ends with STATUS and has the recorded hash.
 replays_alike() { # STATUS NAME RUN_DIRECTORY [OPTION...]
 	reports_json "$1" "$2" ".determinism_hash == $(jq '.determinism_hash // "none"' "$3/result.json")" simrun replay "${@:4}" "$3"

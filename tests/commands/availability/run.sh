@@ -102,8 +102,9 @@ EOF
 }
 
 passes() {
-	answers 0 'without the option, a pass gives the longest stoppage' '^writes: +the longest time without a write under one fault was [1-4][0-9]\.[0-9]s \(pause of n1\)' \
-		./under "$paused" primary
+	reports_json 0 'without the option, a pass gives the longest stoppage' \
+		'.availability.longest_gap | .kind == "pause" and .nodes == ["n1"] and .ns >= 10e9 and .ns < 50e9' \
+		simrun -seed 1 -grace 0 -fault "$paused" sh cluster.sh primary
 	silent 'and no advice for a cluster without failover' '-available'
 	answers 0 'a cluster that survives a pause but not a stuck disk gets that advice' '^note: .*n1.* disk-slow; .*-available 30s' \
 		simrun -grace 0 -fault "pause:node=n1,for=33s,$early" -fault disk-slow:node=n1,by=forever,for=1h,event=setup_complete,lag=36s \

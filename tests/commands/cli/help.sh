@@ -17,7 +17,6 @@ exits 0 '-h' simrun -h
 equal "-h follows a new user's path" "$(sed -n 's/^  simrun \([a-z-]*\).*/\1/p' out | head -n 7 | xargs)" \
 	'doctor init -faults hunt replay retest pin'
 says 'and says where the other commands are' '^simrun help all lists every command'
-answers 129 'a shrink has no parallel runs' "'-j' does not apply" simrun shrink -j 2 seed-1
 answers 0 'hunt -h says where the rest is' '^simrun help hunt lists [0-9]+ more options' simrun hunt -h
 for option in dependency runs j vary; do says "hunt -h has -$option" "^  -$option "; done
 says 'and -accept, which a last line can name' '^  -accept '
@@ -87,9 +86,10 @@ client() { # TRIES EXPECTED
 }
 outage=(-fault 'crash:node=db,at=1s,downtime=3500ms' bash client.sh)
 client 1 yes
-answers 2 'a script that does not retry' '^hint: the driver gave up at its first request' simrun "${outage[@]}"
-answers 2 'its find has the hint' '^  hint: +the driver gave up' simrun hunt -runs 2 -shrink 0 "${outage[@]}"
-silent 'the hunt does not repeat it' '^hint:'
+reports_json 2 'a script that does not retry' '.missing_retry and .gave_up == "unanswered"' simrun "${outage[@]}"
+exits 2 'its hunt' simrun hunt -runs 2 -shrink 0 -finds "$work/finds.json" "${outage[@]}"
+json_has 'its find only lacks a retry' .lacks_retry "$work/finds.json"
+silent 'the hunt has no hint outside the find' '^hint:'
 client 2 yes
 exits 1 'a script that retries too briefly' simrun "${outage[@]}"
 silent 'it is not told to retry' '^hint:'

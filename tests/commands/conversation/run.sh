@@ -62,7 +62,8 @@ finds() {
 
 	exits 1 'a lost file' simrun -seed 5 -fault power:node=db,at=3s,policy=all-lost sh -c \
 		"$server SIMRUN_NODE=db sh -c '[ -e /tmp/up ] || echo x >data; sleep 99' & $shop pay; : >/tmp/up; sleep 5; test -s data"
-	answers 1 'is explained by the disk' 'sync' simrun shrink seed-5
+	exits 1 'is shrunk' simrun shrink seed-5
+	cause_has 'is explained by the disk' '.kind == "missing-sync"' .simrun/seed-5.shrunk
 	silent 'and gets no messages' 'driver -> shop|shop -> driver|threads at'
 
 	echo '{"duration": "1s", "liveness": {"within": "1s"}, "workload": [{"name": "w", "cmd": ["python3", "-IS", "'"$here"'/shop.py", "serve"]}]}' >late.json

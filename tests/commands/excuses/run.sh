@@ -221,9 +221,10 @@ server_exits() {
 	echo '{"faults_after_setup": true}' >setup.json
 	equal 'so does a declared set-up' "$(verdict_of -c setup.json sh -c "$db & until [ -e ready ]; do sleep 1; done")" '1 db'
 	answers 1 'a find names the setting' '^  ([a-z]+:)? +a server exited .* restart policy' "${once[@]}" sh -c "$db & sleep 2"
-	answers 0 'with a policy, the exit is counted' '; 2 runs had an error that simrun excuses' \
-		simrun -faults none -seeds 1-2 -json run.json sh -c 'SIMRUN_RESTART=on-failure SIMRUN_NODE=db sh -c "! mkdir once && sleep 9" & sleep 2'
-	equal 'and recorded' "$(jq -r '.excused[]?.rule' run.json | sort -u)" restart-policy
+	passes_runs 2 'with a policy, the exit is excused' \
+		simrun -faults none -seeds 1-2 sh -c 'SIMRUN_RESTART=on-failure SIMRUN_NODE=db sh -c "! mkdir once && sleep 9" & sleep 2'
+	equal 'and recorded in each run' "$(jq -sc 'map(.excused // empty | map(.rule))' "$work/results.json")" \
+		'[["restart-policy"],["restart-policy"]]'
 }
 
 # The verdict of a driver that gave up is a part of its run, unless the user has given the faults.

@@ -60,14 +60,14 @@ sleep 1; value=$(./registers get 1) || exit 4
 [ "$value" = apple ] || { echo "the apple is lost"; exit 1; }
 END
 	local slow=(-fault 'pause:node=db,at=2500ms,for=3s')
-	answers 2 'a 504 after a delay asks for a retry' '^hint: .*first error reply' simrun "${slow[@]}" sh once.sh 504
+	reports_json 2 'a 504 after a delay asks for a retry' '.missing_retry and .gave_up == "at_error"' simrun "${slow[@]}" sh once.sh 504
 	answers 1 'a 500 after a delay' 'status 3' simrun "${slow[@]}" sh once.sh 500
 	silent 'may be a race' 'must retry'
 	local busy='SIMRUN_NODE=db ./registers 503 & sleep "$0"; ./registers busy 1'
-	answers 1 'a 503 just after a fault asks for a retry' '^hint: .*first error reply' simrun "${slow[@]}" sh -c "$busy" 6
+	reports_json 1 'a 503 just after a fault asks for a retry' '.gave_up == "at_error"' simrun "${slow[@]}" sh -c "$busy" 6
 	answers 1 'a 503 a minute later' '^an error' simrun "${slow[@]}" sh -c "$busy" 66
 	silent 'is a bug of the server' 'must retry'
-	answers 2 'a script that kills a node that is down still lacks a retry' '^hint: .*without a reply' \
+	reports_json 2 'a script that kills a node that is down still lacks a retry' '.missing_retry and .gave_up == "unanswered"' \
 		simrun -fault stop:node=db,at=500ms,downtime=5s sh once.sh 504
 
 	ordered_hunt 'a missing retry, and then a bug' '{kind: "crash", node: "db", at: "500ms", downtime: "5s"}' \

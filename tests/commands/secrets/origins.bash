@@ -39,8 +39,9 @@ test_origins() {
 	says 'and untracked code with a secret' 'local.sh .it has the value of API_TOKEN'
 	clean 'the archive has no secret, also in the output' "$(zstd -dc ../o.tar.zst | grep -ao '.\{0,30\}madeup.')"
 
-	answers 0 '-include does not keep a value that the run masked' '^left out: .*local.sh .it has the value of API_TOKEN' \
+	answers 0 '-include names the variable of a value that the run masked' 'local.sh .*API_TOKEN' \
 		simrun pack -public -include local.sh -o ../o.tar.zst seed-1
+	equal 'and does not keep its file' "$(held ../o.tar.zst)" "$kept"
 	capture simrun pack -public -include out -include "$PWD/edited.yml" -include local.sh -env API_TOKEN -o ../o.tar.zst seed-1
 	equal '-include keeps files and directories' "$(held ../o.tar.zst | grep -oE 'edited.yml|local.sh|out/b.txt|secrets' | xargs)" \
 		'edited.yml local.sh out/b.txt'

@@ -14,7 +14,7 @@ test_record() {
 	equal 'its record is private' "$(stat -c %a $run $run/secrets.json | xargs)" '700 600'
 	equal 'and has only what the directory holds' "$(jq -r 'map(.value) | sort | join(" ")' $run/secrets.json)" \
 		'Fk29madeup2xQ Zq81madeup1'
-	answers 0 'pack -all does not need the variable' '; left out: .*the value of API_KEY' simrun pack -all ci/upload
+	answers 0 'pack -all does not need the variable' '^ci/upload/seed-1.tar.zst .* API_KEY' simrun pack -all ci/upload
 	equal 'and prints one line for the run, and a total' "$(wc -l <"$out_file")" 2
 	exits 0 'nor does a plain archive' simrun pack -o ci/upload/plain.tar.zst seed-1
 	capture simrun pack -private -o private.tar.zst seed-1
@@ -42,8 +42,9 @@ test_record() {
 	cp $old/report.html page.html
 	capture simrun replay -messages old
 	exits 0 'a replay keeps the stars of its page' cmp page.html $old/report.html
-	answers 0 'it is not described' '^old .*not shown' simrun runs old
-	answers 125 'also if only some of its secrets are known' 'secrets are unknown' env API_KEY=Zq81madeup1 simrun pin old old.json
+	answers 0 'it is listed' '^old ' simrun runs old
+	silent 'but not described' 'no login|madeup'
+	exits 125 'also if only some of its secrets are known' env API_KEY=Zq81madeup1 simrun pin old old.json
 	exits 0 'with all of them it is pinned' env API_KEY=Zq81madeup1 TOKEN=Fk29madeup2xQ simrun pin old old.json
 	silent 'and the pin lacks them' madeup old.json
 	echo '[{"value": "Zq81madeup1"' >$run/secrets.json
@@ -130,7 +131,7 @@ test_configuration() {
 		'${SIMRUN_ENV:SHOP_PASSWORD} pg://app:${SIMRUN_ENV:SHOP_PASSWORD}@db ${SIMRUN_ENV:API_TOKEN} postgres'
 	equal 'so the file need not be private' "$(stat -c %a simrun.json)" 644
 	jq -n '{workload: [{name: "w", cmd: ["sh", "-c", "[ \"$A\" = \"x$B\" ]"], env: {A: "x${SIMRUN_ENV:WORD}", B: "a\"b\\c"}}]}' >own.json
-	answers 129 'a run names a missing variable' 'own.json: the secret WORD is not set' simrun -faults none -c own.json
+	answers 129 'a run names a missing variable' 'own.json: .*\<WORD\>' simrun -faults none -c own.json
 	exits 0 'and inserts any value' env 'WORD=a"b\c' simrun -faults none -c own.json
 	exits 1 'a wrong one fails' env WORD=other simrun -faults none -c own.json
 	printf '%s\n' WORD=earlier "export WORD='a\"b\\c'" '# WORD=later' >.env

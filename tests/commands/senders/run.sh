@@ -9,7 +9,7 @@ out_file=$work/out
 
 sends() { # NAME COMMAND REGEX
 	capture simrun -keep -faults none sh -c "$redis $2"
-	answers 0 "$1: stacks keep the hash" '^the same run as recorded' simrun replay -messages all seed-1
+	replays_alike 0 "$1: stacks keep the hash" .simrun/seed-1 -messages all
 	says "$1: the line" "$3"
 }
 
@@ -92,8 +92,9 @@ comparison() {
 	says 'and a missing request' 'SET done.*\[not sent in this run\]'
 	silent 'but no error that also occurs without faults' USUAL
 	dir=$(sed -n 's/^reproduce: simrun replay //p' "$out_file")
-	answers 1 'a replay keeps the comparison' '\[this error occurs only with faults\]' simrun replay -messages all "$dir"
-	answers 1 'shrink compares too' '\[this error occurs only with faults\]' simrun shrink -runs 3 "$dir"
+	local differs='any(.conversation[]; .reply and has("difference") and (.text | contains("no such key")))'
+	reports_json 1 'a replay keeps the comparison' "$differs" simrun replay -messages all "$dir"
+	reports_json 1 'shrink compares too' "$differs" simrun shrink -runs 3 "$dir"
 
 	rm -r .simrun
 	simrun hunt -j 1 -for 5m -shrink 0 -dependency redis -fault late-message:data=PING,for=3s \

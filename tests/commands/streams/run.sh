@@ -9,6 +9,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 out_file=$work/out
 history=.simrun/seed-1/history.jsonl
 calm=(simrun -keep -faults none)
+never_appears='.class == "liveness" and .group == "an acknowledged write never appears"'
 
 # Writes test.sh, whose arguments go to the workload.
 script() { # SERVER [TARGETS]
@@ -49,8 +50,7 @@ part_log() {
 	finds 'a forgotten commit' offset-lost log BUG=commit log
 	finds 'a message that is stored twice' duplicate log BUG=twice log
 	succeeds 'the weaker model accepts that' "${calm[@]}" -env BUG=twice ./test.sh log -model log-at-least-once
-	answers 1 'polls that return nothing' 'still lacks the acknowledged message' \
-		"${calm[@]}" -env BUG=empty ./test.sh log -within 2s
+	reports_json 1 'polls that return nothing' "$never_appears" "${calm[@]}" -env BUG=empty ./test.sh log -within 2s
 	finds 'polls that never reach an end' 'inconsistent-offset phantom' log BUG=invents log
 	succeeds 'retention is no loss' "${calm[@]}" -env KEEP=3 ./test.sh log -retention 3
 	succeeds 'also without a bound' "${calm[@]}" -env KEEP=3 ./test.sh log -retention any
@@ -117,20 +117,21 @@ part_clients() {
 	have 'clients that fall behind' /usr/bin/python3 || return
 	for name in watch log; do
 		with_client 1 "$name: a client that blocks for ever fails" blocks "$name"
-		says "$name: the failure says so" 'still lacks .*still open'
+		json_has "$name: while its request is open" "$never_appears and .operations.unknown > 0" .simrun/seed-1/result.json
 		with_client 0 "$name: one that exits instead is replaced" exits "$name"
 		with_client 0 "$name: a late one passes" late "$name" -for 5s -min-ops 2 -within 60s
 		equal "$name: and is kept" "$(jq -s 'map(select(.type == "info")) | length' "$history")" 0
 		with_client 1 "$name: a client that gets nothing new fails" deaf "$name"
 		with_client 1 "$name: so does one that only renews its connections" renews "$name"
-		says "$name: although another client reads everything" 'a client of .* still lacks the acknowledged'
+		json_has "$name: although another client reads everything" "$never_appears" .simrun/seed-1/result.json
 		with_client 0 "$name: an empty answer is not the end" lags "$name" -rate 30
 	done
 	with_client 0 'slow polls may exceed -within' slow log -fill 40 -within 2s
 	echo '{"duration": "3s", "liveness": {"within": "5s"}}' >limit.json
 	config=(-c limit.json)
 	with_client 2 "at the run's own limit they give no verdict" slow log -fill 40 -within 2s
-	says 'the result names that limit' 'still making progress.*liveness'
+	json_has 'the result names that limit' '.group == "too few operations" and (.message | contains("\"liveness\""))' \
+		.simrun/seed-1/result.json
 }
 
 part_stopped() {

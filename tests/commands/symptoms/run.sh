@@ -137,7 +137,7 @@ part_headers() {
 	mkdir old other && simrun pin .simrun/seed-1 new.json >/dev/null
 	sed 's/failed in main/failed in check/' new.json >old/pin.json
 	sed 's/failed in main/failed in other/' new.json >other/pin.json
-	answers 2 'an older pin still accepts it' '0 new failures .*; 1 known failure' simrun hunt -j 1 -runs 1 -known old ./shop
+	reports_json 2 'an older pin still accepts it' '.known == "old/pin.json"' simrun hunt -j 1 -runs 1 -known old ./shop
 	exits 1 'a pin with another function does not' simrun hunt -j 1 -runs 1 -known other ./shop
 }
 

@@ -98,17 +98,19 @@ several_directories() {
 	for directory in . lib/queue lib-queue .hidden; do (cd "$directory" && capture simrun sh -c 'exit 1'); done
 	mkdir .simrun/damaged
 	echo '{' >.simrun/damaged/run.json
-	answers 125 'a damaged run fails the collection' '^runs packed and pinned: 4 of 5' bash "$collect"
+	answers 125 'a damaged run fails the collection' '\.simrun/damaged' bash "$collect"
 	equal 'the other runs are collected under distinct names' "$(cd simrun-upload && LC_ALL=C && echo *)" \
 		"$(echo {hidden-seed-1,lib-queue-seed-1-2,lib-queue-seed-1,seed-1}.{pin.json,tar.zst})"
 	answers 1 'the pin of a subdirectory works' '^FAIL ' \
 		simrun retest -runs 1 simrun-upload/lib-queue-seed-1.pin.json
-	answers 129 'no private archive is collected' '-all packs every run as with -public' \
-		simrun pack -all out -private
-	answers 0 'the next job removes the same runs' '^removed 6 run directories' simrun runs -remove -all
+	exits 129 'no private archive is collected' simrun pack -all out -private
+	local before
+	before=$(find . -path '*/.simrun/*/run.json' | wc -l)
+	exits 0 'the next job' simrun runs -remove -all
+	equal 'removes the same runs' "$before $(find . -path '*/.simrun/*/run.json' | wc -l)" '6 0'
 	ln -s .simrun lib/.simrun # a loop, which not even root can read
 	capture simrun sh -c 'exit 1'
-	answers 125 'an unreadable folder is reported' 'cannot read lib/.simrun' simrun pack -all new/upload
+	answers 125 'an unreadable folder is named' ' lib/\.simrun' simrun pack -all new/upload
 	equal 'and the other runs are packed' "$(cd new/upload && echo *)" 'seed-1.pin.json seed-1.tar.zst'
 }
 

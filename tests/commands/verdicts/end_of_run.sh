@@ -28,7 +28,7 @@ workload_setup() {
 		simrun workload register -targets "http://db:$2" -http-write 'PUT /$KEY/$VALUE' -for 1s -rate 20 -setup 2s -within 4s
 	END
 	equal 'a stale lock from the first start fails the run' "$(result_of .class "${crash[@]}" sh load.sh lock 7001)" '1 liveness'
-	answers 1 'its replay agrees' '^the same run as recorded' simrun replay seed-1
+	replays_alike 1 'its replay agrees' .simrun/seed-1
 	equal 'a server without that lock passes' "$(result_of .verdict "${crash[@]}" sh load.sh other 7001)" '0 pass'
 	equal 'a fault that only outlasts the set-up gives no verdict' \
 		"$(result_of .class -fault crash:node=db,at=50ms,downtime=1h sh load.sh other 7001)" '2 inconclusive'

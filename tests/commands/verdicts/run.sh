@@ -114,7 +114,7 @@ gaps() {
 	answers 2 'tests that all skip' 'not tested.*every test was skipped' simrun echo '=== 2 skipped in 0.01s ==='
 	answers 2 'a switch that never fires' 'not tested.*switch at start' simrun -switch at=start,hold=1ms true
 	scenario 'sleep 1' ', {"name": "n2", "cmd": "./missing", "restart": "always"}'
-	answers 1 'a node whose program is missing' 'n2 exited with status 127 after each restart' \
+	reports_json 1 'a node whose program is missing' '.stayed_down == "n2" and .keeps_exiting and (.group | endswith(" 127"))' \
 		simrun -faults none -c simrun.json
 	answers 2 'a malformed check has a warning' 'warning: a call of simrun prop had wrong arguments.*: a comparison is' \
 		simrun -seeds 1-2 sh -c 'simrun prop always m "" ">" 3; true'
@@ -183,7 +183,7 @@ workloads() {
 	two_workloads 'while simrun prop eventually up 1s true; do sleep 2; done'
 	quiet_pass 'or checks properties' -faults none -c simrun.json
 	two_workloads true
-	answers 2 'a driver that does not finish' 'not tested.*-accept unfinished-driver' \
+	reports_json 2 'a driver that does not finish' 'any(.gaps[]; .name == "unfinished-driver")' \
 		simrun -faults none -c simrun.json sleep 100
 }
 

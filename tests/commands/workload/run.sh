@@ -100,14 +100,15 @@ part_unknown() {
 
 part_failed_writes() {
 	local failed='^warning: [0-9]+ of [0-9]+ writes failed without any fault'
+	local gap='any(.gaps[]?; .name == "failed-writes")'
 	cat >late.sh <<'END'
 SIMRUN_NODE=db sh -c "sleep $1; : >writable; sleep 99" &
 simrun workload register -for 2s -keys 1 -rate 10 -read '! [ -e k$KEY ] || cat k$KEY' \
 	-write '[ -e writable ] && echo $VALUE >t$VALUE && mv t$VALUE k$KEY'
 END
-	answers 2 'a warning if nine of ten writes fail' "$failed" "${calm[@]}" sh late.sh 15
-	says 'it means not tested' 'not tested: .*writes or more, failed'
-	answers 2 'also in a hunt' 'writes or more, failed' simrun hunt -j 1 -runs 2 -faults pause sh late.sh 15
+	reports_json 2 'a run has tested nothing if nine of ten writes fail' "$gap" "${calm[@]}" sh late.sh 15
+	says 'it has a warning' "$failed"
+	reports_json 2 'also in a hunt' "$gap" simrun hunt -j 1 -runs 2 -faults pause sh late.sh 15
 	answers 2 'a dequeue from an empty queue is no write' "$failed" "${calm[@]}" sh -c 'SIMRUN_NODE=db sh -c "sleep 20; : >open; sleep 99" &
 		simrun workload queue -for 4s -clients 1 -rate 4 -enqueue "[ ! -e queue -o -e open ] && echo \$VALUE >>queue" \
 			-dequeue "! [ -s queue ] || { head -n 1 queue; sed -i 1d queue; }"'
@@ -354,7 +355,7 @@ part_hunts() {
 		./cluster.sh set none -for 500ms "${client[@]}"
 	says 'and its runs record that' '"faults_after_setup": ?true' .simrun/hunt-1-8/run.json
 	for name in "${workloads[@]}"; do
-		answers 0 "$name: a hunt of the correct store passes" "$(all_pass 4)" \
+		passes_runs 4 "$name: a hunt of the correct store passes" \
 			simrun hunt -runs 4 ./cluster.sh "$name" none "${client[@]}"
 		fails_with "$name: a hunt finds that writes are not logged" '^(linearizability|isolation|liveness): ' \
 			simrun hunt -runs 200 -until-fail -shrink 0 -faults crash ./cluster.sh "$name" forget "${client[@]}"

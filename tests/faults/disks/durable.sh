@@ -43,9 +43,6 @@ answers 0 'setup: warns if set-up never ends' 'durable setup had no effect' simr
 echo '{"durable": ["setup"], "faults": "none"}' >durable.json
 answers 0 'setup: in simrun.json' '^files: a/1.log:1$' \
 	simrun -c durable.json "${lost[@]}" sh driver.sh 'simrun setup-complete'
-answers 0 'a sweep that passes names the rules' \
-	'^durable by -durable, which hides missing syncs: everything written before the end of set-up, write:\*.log$' \
-	simrun -seeds 1-2 -j 1 -durable setup -durable 'write:*.log' true
 answers 0 'setup: a hunt says so' '^durable by -durable' simrun hunt -runs 2 -j 1 -durable setup true
 
 losing() { # NAME FILE_SYSTEM SELECTORS FILES

@@ -45,7 +45,8 @@ ${CC:-gcc} -static -o store "$top/tests/faults/disks/shutdown.c" || exit 1
 store=(sh -c 'SIMRUN_NODE=db ./store $0 & sleep 5')
 both=(-fault 'stop:node=db,at=1s,grace=2s' -fault 'power:node=db,call=fsync,path=log,since=1s,downtime=1s,policy=all-lost')
 answers 1 'the power fails during a stop' 'SIGABRT' simrun "${both[@]}" "${store[@]}" ''
-answers 1 'shrinking keeps the stop' 'stopped with its stop signal' simrun shrink -runs 12 seed-1
+exits 1 'its shrink' simrun shrink -runs 12 seed-1
+json_has 'keeps the stop' '.faults | map(.kind) == ["stop", "power"]' .simrun/seed-1.shrunk/plan.json
 succeeds 'a correct shutdown survives it' simrun -trace events:trace "${both[@]}" "${store[@]}" correct
 equal 'the node restarts once' "$(grep -c 'up again' trace)" 1
 [ "${1-}" != soak ] || often_finds 'a hunt reaches a brief shutdown' -runs 300 -faults stop,power "${store[@]}" ''

@@ -20,6 +20,14 @@ explain() { # BUG FILE_SYSTEM SETTINGS [OPTION...]
 }
 cause() { jq -c ".[0] | $1" $shrunk/cause.json; }
 
+# Shrinks the run of a seed, whose cause must be a torn write. Its fix has two lines, or three with the caveat that a
+# sync of another write may help. The transcript find-lost-write has their words.
+is_torn() { # NAME SEED RUNS LINES
+	exits 1 "$1: shrink" simrun shrink -q -runs "$3" "seed-$2"
+	cause_has "$1" ".kind == \"torn-operation\" and (.shown | map(select(.part == \"fix\")) | length) == $4" \
+		".simrun/seed-$2.shrunk"
+}
+
 explain name posix policy=all-lost
 says 'a name: only it is lost' 'lose=create:data/\*@2,' $shrunk/trace.jsonl
 silent 'a name: it is the smallest loss' 'not all of these'
@@ -287,11 +295,10 @@ SIMRUN_NODE=db sh -c '[ ! -s table ] || exit 0; rm -f other; echo xxxxxxxx >>tab
 [ -z "$(tr -d 'x\n\0' <table)" ]
 END
 capture simrun -q -seed 14 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
-answers 1 'garbage before a sync: no sync helps' '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -runs 24 seed-14
-silent 'garbage before a sync: none is recommended' '  fsync |may help'
+is_torn 'garbage before a sync: no sync helps' 14 24 2
 sed -i '$s/$/ || [ ! -e other ]/' synced.sh
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh synced.sh
-answers 1 'garbage and another loss: a sync of that may help' 'a sync of another lost one may help' simrun shrink -q -runs 24 seed-19
+is_torn 'garbage and another loss: a sync of that may help' 19 24 3
 cat >segments.sh <<'END'
 : >t1
 : >t2
@@ -299,7 +306,7 @@ SIMRUN_NODE=db sh -c '[ ! -s t2 ] || exit 0; echo y >>t1; echo xxxxxxxx >>t2; sy
 [ -z "$(tr -d 'x\n\0' <t2)" ] || [ -s t1 ]
 END
 capture simrun -q -seed 19 -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh segments.sh
-answers 1 'garbage and a loss of the same class: likewise' 'a sync of another lost one may help' simrun shrink -q -runs 24 seed-19
+is_torn 'garbage and a loss of the same class: likewise' 19 24 3
 
 # Like LevelDB with its manifest, the program syncs the directory first. On ext4, that makes the file's new size durable.
 cat >sized.sh <<'END'
@@ -308,8 +315,7 @@ SIMRUN_NODE=db sh -c '[ ! -e manifest ] || exit 0; echo first >manifest; sync ma
 [ ! -e manifest ] || tr -d '\0' <manifest | cmp -s - manifest
 END
 capture simrun -q -sched fifo -disk ext4 -fault power:node=db,downtime=1ms,call=fdatasync,when=1,policy=all-lost sh sized.sh
-answers 1 'zeros before a sync: no sync helps' '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -runs 24 seed-1
-silent 'zeros before a sync: none is recommended' '  fsync '
+is_torn 'zeros before a sync: no sync helps' 1 24 2
 
 # Two overwrites are torn. The one that matters lacks a middle page, and has not changed its last.
 printf '%4096s' 1 1 '' '' | tee spare live >old-block
@@ -321,8 +327,9 @@ cmp -s old-block live || cmp -s new-block live
 END
 for seed in 6 12; do
 	capture simrun -q -seed $seed -sched fifo -disk posix -fault power:node=db,downtime=1ms,call=fsync,when=1,policy=posix-random sh blocks.sh
-	answers 1 "torn overwrites, seed $seed: no sync helps" '^  ([a-z]+:)? +no sync helps: the power can fail before' simrun shrink -q -runs 30 seed-$seed
-	silent "torn overwrites, seed $seed: neither a sync nor the harmless write is named" '  fsync |of .spare'
+	is_torn "torn overwrites, seed $seed: no sync helps" $seed 30 2
+	cause_has "torn overwrites, seed $seed: the harmless write is not named" \
+		'.details.operations | map(.name) | unique == ["live"]' .simrun/seed-$seed.shrunk
 done
 
 # A node that does not restart needs no load, and the run with the remedy then has too few operations for a pass.
@@ -333,7 +340,8 @@ simrun workload register -model register -clients 1 -keys 1 -rate 10 -for 1s -mi
 	-read '[ ! -e broken ] && touch v$KEY && cat v$KEY' -write '[ ! -e broken ] && echo $VALUE >v$KEY'
 END
 capture simrun -q -sched fifo -disk posix -fault power:node=db,at=20ms,downtime=1ms,policy=all-lost sh idle.sh
-answers 1 'a shrunk load: the sync is named' '^  fix: +fsync the directory' simrun shrink -q -runs 40 seed-1
+exits 1 'a shrunk load' simrun shrink -q -runs 40 seed-1
+cause_has 'a shrunk load: a directory lacks a sync' '.kind == "missing-sync" and .details.operations[0].what == "names"'
 says 'a shrunk load: no pass is claimed' 'partly verified: the run does not fail .*, but has too few operations to pass'
 equal 'a shrunk load: a hunt can avoid the find' "$(cause '[(.remedy.durable | length), .proved]')" '[1,false]'
 

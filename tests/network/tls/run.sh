@@ -51,8 +51,7 @@ triggers() {
 	answers 2 'with text=, the reply is not the ticket before it' 'charged' \
 		simrun -v -fault 'lost-message:text=^POST /charges,which=reply' sh -c "$script"
 	says 'and it is lost' 'status 000'
-	answers 2 'the run replays with a recorder and a capture' '^the same run as recorded' \
-		simrun replay -messages all -pcap "$work/pcap" seed-1
+	replays_alike 2 'the run replays with a recorder and a capture' .simrun/seed-1 -messages all -pcap "$work/pcap"
 	clean 'the capture stays encrypted' "$(test -s "$work/pcap/api.pcap" && ! grep -al charges "$work"/pcap/*)"
 	have 'error replies' nginx || return
 	refuses 'TLS 1.3 before its tickets' "$nginx" "$curl --http1.1 $url" 503 1

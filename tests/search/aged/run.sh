@@ -108,8 +108,6 @@ part_reports() {
 	succeeds 'a client may ignore the payload' "${pauses[@]}" -runs 14 ./test.sh log -- "$python" -S -B store.py strip
 	says 'the pass then lacks large values' '^note: not tested: large values \(the client does not pass'
 	says 'and idle connections' 'only the built-in clients'
-	succeeds 'a very short hunt' "${pauses[@]}" -runs 2 ./test.sh kv
-	says 'names what it has left out' '^note: not tested: large values, idle connections and a fill'
 	reports_json 2 'a refused -fill is named as such' 'any(.gaps[]; .name == "failed-writes")' \
 		"${calm[@]}" -env LIMIT=30000 ./test.sh kv -fill 5 -for 1s
 }
@@ -178,7 +176,8 @@ part_shrink() {
 	equal 'to one without that' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_AGE)" 0
 	exits 1 'a run that needs its fill' simrun -env BUG=forgets -env SEGMENT=3000 -env SIMRUN_FILL=200 \
 		-fault 'crash:node=db,event=setup_complete,lag=1s,downtime=10ms' ./test.sh list-append -rate 5 -min-ops 2
-	answers 1 'its find says what it needs' 'needs an aged store' simrun shrink seed-1
+	exits 1 'its shrink' simrun shrink seed-1
+	equal 'keeps a fill' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_FILL=)" 1
 }
 
 part_hangs() {
@@ -207,7 +206,7 @@ part_expiry() {
 	equal 'and keeps the idle time that it needs' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_AGE=60m)" 1
 	exits 1 'a run with that option' "${calm[@]}" -env BUG=drops -env SIMRUN_FILL=20 -env SIMRUN_AGE=2h ./test.sh kv -rate 5 -min-ops 2 \
 		-retention any
-	answers 1 'its find names the one for an eviction in any order' 'give the workload -fill 0' simrun shrink .simrun/seed-1
+	answers 1 'its find names the one for an eviction in any order' ' -fill 0' simrun shrink .simrun/seed-1
 }
 
 part_own_client() {

@@ -39,7 +39,8 @@ explore_recovery() {
 	again=$(sed -n 's/^reproduce: //p' "$out_file" | head -n 1)
 	says 'and counts those runs' '^[1-9][0-9]* further runs were aimed at a recovery$'
 	answers 1 'and its command has both faults' 'the header is gone' sh -c "$again"
-	answers 1 'which are both needed' '^  ([a-z]+:)? +needs 2 faults:$' simrun shrink seed-1
+	exits 1 'its shrink' simrun shrink seed-1
+	json_has 'keeps both' '[.faults[].applied] | add == 2' .simrun/seed-1.shrunk/plan.json
 }
 
 explore_all() {

@@ -62,8 +62,9 @@ answers 1 'frames beyond a function without a name' 'at libown.so\+0x[0-9a-f]+, 
 touch wal request
 power=power:node=db,downtime=1ms,policy=all-lost
 capture simrun -fault crash:node=db,call=fdatasync,when=1,downtime=1ms -fault $power,at=1s sh -c '[ "$(SIMRUN_NODE=db ./store recovers)" != 10 ]'
-answers 1 'a crash before the sync' '^  fix: +after the restart, fsync .wal.$' simrun shrink -runs 30 seed-1
-says 'recovery lacks it' 'db crashed before it had synced that'
+exits 1 'a crash before the sync' simrun shrink -runs 30 seed-1
+cause_has 'the restart needs a sync' '.kind == "missing-sync" and .remedy.durable == ["restart:write:./wal"]'
+cause_has 'of what the crash has left' '.details.operations[0].before_crash'
 echo 'trap "echo x >wal; exit 0" TERM; [ -e began ] && [ ! -s wal ] && simrun fail lost; : >began; sync; sleep 9 & wait' >closes.sh
 capture simrun -fault stop:id=stop,node=db,at=1s -fault $power,end-of=stop sh -c 'SIMRUN_NODE=db sh closes.sh & sleep 4'
 equal 'a shutdown that omits a sync is no crash' \

@@ -141,7 +141,7 @@ exits 1 '-known: another cause with the same symptom fails' "${hunt[@]}" -known 
 equal '... as one find' "$(finds)" 1
 b=$(find_dir data/b)
 equal '... which is the other file, in a run that avoided the first' "$(jq -c .config.durable "$b/run.json")" '["write:data/a"]'
-answers 1 '... and that run replays' 'the same run as recorded' simrun replay "$b"
+replays_alike 1 '... and that run replays' "$b"
 exits 1 '-known: another symptom with the same cause fails' "${hunt[@]}" -known pins -runs 5 "${aimed[@]}"
 says '... and the pin is not seen' '^known, not seen: pins/a.pin.json'
 

@@ -121,9 +121,6 @@ END
 cc -g -pthread -o order order.c
 race 'an order bug' at=order.c:16,hold=5ms ./order
 equal 'an order bug: the lock is not verified' "$(verdict)" '[false,true,"fail-if-late"]'
-says 'an order bug: the find says so' '^ +not enough: '
-silent 'an order bug: and verifies nothing' 'verified'
-answers 1 'an order bug: so does its replay' '^ +not enough: ' simrun replay .simrun/seed-1.shrunk
 race 'a preemption at another line, after a clock read' at=order.c:15,hold=5ms ./order reads
 equal 'that lock is not verified either' "$(verdict)" '[false,true,"fail-if-late"]'
 

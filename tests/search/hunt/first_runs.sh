@@ -61,10 +61,12 @@ sleep 2
 grep -q one log || { [ "$1" = torn ] && [ ! -s log ]; }
 END
 capture simrun -seed 2 -disk ext4 -fault 'power:node=db,at=1s,downtime=1ms,lose=write:*' sh record.sh lost
-answers 1 'a short shrink of lose=write:* names the write' 'write of 3003 bytes .* of .log.' simrun shrink -runs 2 seed-2
+exits 1 'a short shrink of lose=write:*' simrun shrink -runs 2 seed-2
+cause_has 'names the write' '.details.operations[0] | [.what, .length, .name] == ["write", 3003, "log"]' .simrun/seed-2.shrunk
 capture simrun -seed 3 -disk posix -fault 'power:node=db,at=1s,downtime=1ms,lose=head:*' sh record.sh torn
-answers 1 'a shrink of lose=head:* says what is left' 'of .log. was torn \(only its end survived\)$' simrun shrink seed-3
-says 'and recommends no sync' 'no sync helps'
+exits 1 'a shrink of lose=head:*' simrun shrink seed-3
+cause_has 'says what is left' '.details.operations[0] | [.fate, .selector, .name] == ["torn", "head", "log"]' .simrun/seed-3.shrunk
+cause_has 'and recommends no sync' '.kind == "torn-operation"' .simrun/seed-3.shrunk
 
 # Set-up takes 1 to 8 s, and little of the cost, so most runs have their own.
 cat >election.sh <<'END'
@@ -85,7 +87,8 @@ SIMRUN_NODE=client ./shop talk PING | grep -q 'after 0' || [ "$1" = anything ] |
 END
 exits 1 'two faults that follow set-up' simrun -c setup.json -fault pause:node=db,event=setup_complete,lag=876ms,for=5s \
 	-fault clock-jump:node=db,event=setup_complete,lag=300ms,by=1s sh late.sh checked
-answers 1 'shrink to one' '(cause|fault):  db is paused .* the end of set-up' simrun shrink seed-1
+exits 1 'are shrunk' simrun shrink seed-1
+json_has 'to one' '.faults | map([.kind, .node, .event]) == [["pause", "db", "setup_complete"]]' .simrun/seed-1.shrunk/plan.json
 exits 0 'which is pinned' simrun pin seed-1 late.pin.json
 says 'with its trigger' setup_complete late.pin.json
 

@@ -24,8 +24,8 @@ body="{\"query\":\"$1\"}"
 END
 chmod +x post
 api="$start; for i in 1 2 3; do ./post '{ products }'; done; ./post 'mutation { charge }' | grep -q POST"
-answers 2 'a mutation among queries to one path gets the first fault' 'sends ".*mutation.*charge' \
-	"${hunt[@]}" -runs 2 -dependency db -faults lost-message bash -c "$api"
+exits 2 'a mutation among queries to one path' "${hunt[@]}" -runs 2 -dependency db -faults lost-message -finds "$work/finds.json" bash -c "$api"
+json_has 'gets the first fault' '.faults[0] | test("data=[^,]*mutation.*charge")' "$work/finds.json"
 answers 0 'the summary says what tells them apart' 'GraphQL operation \(2\)' \
 	"${hunt[@]}" -fault-counts -runs 2 -dependency db -faults late-message bash -c "$api"
 

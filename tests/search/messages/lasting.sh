@@ -63,15 +63,16 @@ retries() {
 	answers 1 'an added kind still lasts' 'a failed order was charged' ./hunt "$bug" -faults +lost-message,+late-message,+error-reply
 	answers 0 'a client that only gives up is listed' 'gave up after its retries' ./hunt './till 40' -runs 40 -fault-counts
 	says 'and counted apart' ' 0 failed, [0-9]+ gave up in '
-	says 'also in JSON' '"out_of_retries":true' runs.json
+	json_has 'also in JSON' .out_of_retries runs.json
 	answers 1 'a test that polls a worker in vain is a find' 'add -faults lasts=once' \
 		./hunt "$worker './till 999; : >paid; sleep 999' & ./till 70 'GET /paid'"
 	answers 0 'one that ends at errors that differ is listed' 'gave up after its retries' ./hunt "$worker './till 999; : >receipt; sleep 999' & ./till 70 'GET /receipt'"
 	exits 1 'but not if the worker has dropped the job' ./hunt "$worker './till 40 && : >paid; sleep 999' & ./till 70 'GET /paid'"
 	exits 1 'nor a client that has seen a wrong state' ./hunt "./till 40 || ! ./till 1 'GET /till'"
 	answers 1 'nor one that runs out of descriptors' 'at every retry' ./hunt 'ulimit -n 50; LEAK=1 ./till 999'
-	answers 1 'shrinking finds how many retries matter' 'at every retry \(30 times\)' \
-		./hunt './till 999 | grep -qE " ([12]?[0-9]|30)$"' -faults lost-message,lasts=retries
+	exits 1 'a failure within 30 attempts' \
+		./hunt './till 999 | grep -qE " ([12]?[0-9]|30)$"' -faults lost-message,lasts=retries -finds "$work/finds.json"
+	json_has 'shrinking finds how many retries matter' '.faults | any(contains("lasts=retries,times=30,"))' "$work/finds.json"
 	answers 2 "a fault at the test's own check names the exemption" 'add -faults exempt=driver' \
 		./hunt "$worker './till 999; sleep 999' & sleep 9; ./till 1 'GET /till'" -faults lost-message
 }
@@ -167,10 +168,12 @@ costly_failures() {
 
 	for option in -strict '-shard 1/1'; do
 		# shellcheck disable=SC2086 # an option and its value
-		answers 0 "$option finishes every costly run" "$(all_pass 3)" ./hunt "$slow; }" "${options[@]}" $option
+		exits 0 "a hunt with $option" ./hunt "$slow; }" "${options[@]}" $option
+		equal 'finishes every costly run' "$(jq -rs 'map(.verdict // empty) | join(" ")' runs.json)" 'pass pass pass'
 		equal 'and still postpones one' "$(jq -sc 'map(.run // empty)' runs.json)" '[1,3,2]'
 	done
-	answers 0 'the merge has them all' "$(all_pass 3)" simrun merge
+	exits 0 'the merge' simrun merge -json merged.json
+	equal 'has them all' "$(jq -rs 'map(.verdict // empty) | join(" ")' merged.json)" 'pass pass pass'
 	answers 1 'a postponed run can fail the hunt' '^failure.*livelock' ./hunt "$slow; simrun fail livelock; }" "${options[@]}" -runs 2
 	answers 1 'a storm of short sleeps is throttled' 'has -throttle on' \
 		./hunt './till 1 || { ./naps futex 50 20000; simrun fail late; }' -faults lost-message -runs 2 -shrink 4

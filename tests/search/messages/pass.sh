@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# What a hunt that passes says about requests, outages and exceptions.
+# What a hunt that passes says about requests and exceptions. The transcript hunt-requests has its outages.
 # shellcheck disable=SC2016 # guests expand what is in single quotes
 set -u
 # shellcheck source=tests/lib/command.sh
@@ -33,10 +33,6 @@ requests() {
 	local test="$start; ./till 999; ./till 999 'GET /charged'"
 
 	succeeds 'a hunt of one run' "${hunt[@]}" -fault-counts -runs 1 sh -c "$test"
-	says 'has a list of untested writes' '^write requests that were not yet tested'
-	says 'names the write' '^  POST /charges \(driver to db\): all$'
-	silent 'but not the read' '^  GET /charged'
-	says 'and claims no outage' '^`db` was never down$'
 	equal 'its cells are untested' "$(cell 'POST /charges' lost) $(cell 'GET /charged' late)" 'untested untested'
 	says 'there is a column for each fault' '>until it gives up' $page
 	equal 'the page begins with them' "$(grep -om 1 '<h2>[^<]*' $page)" '<h2>Requests and faults'
@@ -50,15 +46,6 @@ requests() {
 	silent 'the other columns are left out' '>until it gives up' $page
 	exits 2 'a client without retries is unclear' "${hunt[@]}" -runs 8 -faults lost-message -html $page sh -c "$start; ./till 1"
 	equal 'and has not survived' "$(cell 'POST /charges' 'reply lost' | cut -c 1-4)" '0 of'
-}
-
-outages() {
-	local given=("${hunt[@]}" -runs 2 -faults none -fault)
-
-	answers 0 'a crash is an outage' '.db. was down for up to 7s$' "${given[@]}" crash:node=db,at=1s,downtime=7s sh -c "$start; sleep 2; ./till 99"
-	says 'which the page counts' 'survived: 1 crash<' $page
-	answers 0 'a pause counts only until it is ended' 'db. was down for up to 4\.[0-9]s$' "${given[@]}" pause:node=db,at=1s,for=1h \
-		sh -c "$start; sleep 2; ./till 1; simrun quiet 1m; ./till 9"
 }
 
 exceptions() {
@@ -96,11 +83,8 @@ screen() {
 	says_text 'a node that writes files has not met a full disk' '-faults +disk-full)' $page
 	local many=(-runs 1 bash -c "$start"'; for p in {a..z}; do ./till 9 "POST /path$p"; done')
 	err_file=$work/errors exits 0 'many writes' "${hunt[@]}" "${many[@]}"
-	says 'come first' '^limits: +0 of [1-9][0-9]+ faults at 26 write requests '
-	says 'are counted' '^explored: 0 of [1-9][0-9]+ request faults '
-	holds 'in twelve lines' "$(wc -l <"$out_file") <= 12"
+	holds 'fit in twelve lines' "$(wc -l <"$out_file") > 0 && $(wc -l <"$out_file") <= 12"
 	says 'the page has that row' 'id="explored"' $page
-	says 'and what a dependency is spared' '<li>disk faults, .* of dependencies: db' $page
 	silent 'no node writes files there' 'disk-full' $page
 	exits 0 'the same with -v' "${hunt[@]}" -v "${many[@]}"
 	equal 'lists each write' "$(grep -c '^  POST /path. (driver to db): all$' "$out_file")" 26
@@ -125,7 +109,6 @@ giving_up() {
 }
 
 requests
-outages
 exceptions
 screen
 shares

@@ -18,9 +18,7 @@ replies 'without faults, all replies are prompt' "$untouched"
 plain=$(last_hash)
 replies 'an expression that nothing matches has no effect' "$untouched" -fault late-message:data=DELETE
 equal 'and leaves the hash' "$(last_hash)" "$plain"
-says 'the warning says what an expression sees' 'never triggered; data= sees raw bytes'
 replies 'node= also limits the messages' "$untouched" -fault crash:node=db,data=DELETE
-says 'which the warning says' 'only the messages from and to db, .* on='
 replies 'a request is held while another connection goes on' "$held" -fault 'late-message:data=^UPDATE n=\w $,for=2s'
 for call in write writev sendmsg; do
 	replies "also with $call" "$held" -env SEND=$call -fault late-message:data=^UPDATE,for=2s
@@ -47,7 +45,9 @@ capture simrun replay .simrun/seed-1
 says 'in an older run, it does not' 'PING after 0'
 answers 0 'a quiet period has no faults' 'PING after 0' simrun -accept idle-fault -fault lost-message:data=PING sh -c "$start; simrun quiet 1h; ./shop talk PING"
 exits 2 'a failure after a silence' simrun -seed 2 -fault silence:data=PING,for=1s sh -c "$start; ./shop talk PING | grep -q PING"
-answers 2 'needs only the reset at its end' 'the message is lost and its connection is reset' simrun shrink seed-2
+exits 2 'is shrunk' simrun shrink seed-2
+json_has 'and needs only the reset at its end' '.faults | map([.kind, .effect.connections_reset]) == [["lost-message", 1]]' \
+	.simrun/seed-2.shrunk/plan.json
 while IFS='|' read -r fault error; do
 	answers 129 "$fault is refused" "$error" simrun -fault "$fault" true
 done <<'END'

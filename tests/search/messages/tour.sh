@@ -27,7 +27,7 @@ settings() {
 	test=$(service : './till 1 "GET /till"; ./till 9')
 	answers 0 'request= selects a request by its name' 'attempt 2' simrun -fault 'lost-message:request=POST /charges' sh -c "$test"
 	test=$(service : 'SIMRUN_NODE=worker sh -c "./till 1 && : >done; sleep 9" & sleep 5; ./till 1 "GET /done"')
-	answers 1 "the debugger gets the client whose request was hit" '^  debug: +simrun replay -gdb worker ' \
+	answers 1 "the debugger gets the client whose request was hit" ' simrun replay -gdb worker ' \
 		simrun -dependency db -fault 'lost-message:request=POST /charges,on=worker,peer=db' sh -c "$test"
 	exits 129 'request= is a trigger of its own' simrun -fault 'crash:request=POST /charges,output=x' true
 }
@@ -35,7 +35,6 @@ settings() {
 order() {
 	succeeds 'a correct service passes' "${hunt[@]}" -runs 8 -keep sh -c "$(service sync './till 999; simrun quiet 1h')"
 	equal 'every second run has the next cell' "$(toured)" 'lost-message reply; crash 120s; silence beyond-quiet; power 1s; '
-	says 'the pass has the outage' '`db` was down for up to 2m'
 }
 
 long_outage() {
@@ -64,12 +63,13 @@ lost_data() {
 		sh -c "$(service : './till 999; ./till 999; simrun quiet 1h; ./till 9 "GET /again"')"
 	succeeds 'not with -faults -power' "${hunt[@]}" -faults -power -runs 10 sh -c "$(service sync "$test")"
 	succeeds 'one that never syncs is skipped' "${hunt[@]}" -runs 10 sh -c "$(service : "$test")"
-	says 'which the pass says' 'not tested: the loss of unsynced data in `db` .it did not sync.* -faults \+power:node=db'
+	equal 'so no run has a power loss' "$(jq -sc '[length, any(.faults.power)]' "$work/runs.json")" '[10,false]'
 	exits 1 'that option also works without a decoder' "${hunt[@]}" -faults power:node=db,policy=all-lost -runs 10 -until-fail \
 		-shrink 0 sh -c "$(service : './till 999 "?"; sleep 9; simrun quiet 1h; sleep 9; [ -e charged ]')"
 	exits 1 'a dependency can restart empty' "${hunt[@]}" -faults +power:node=db,disk=wipe -runs 10 -until-fail -shrink 0 sh -c "$(service : "$test")"
 	succeeds 'one that does not restart gives no verdict' "${hunt[@]}" -runs 10 sh -c "$(service "$fragile" "$test")"
-	says 'in that run' 'did not recover from its power loss' "$work/runs.json"
+	json_has 'in that run' '.verdict == "inconclusive" and .power_losses[0].node == "db" and any(.hints[]; contains("-durable setup"))' \
+		"$work/runs.json"
 }
 
 settings

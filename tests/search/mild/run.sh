@@ -57,7 +57,8 @@ exits 0 'a crash: is pinned' simrun pin .simrun/seed-1 known/crash.json
 known=("${hunt[@]}" -runs 30 -known known -faults 'crash,stop')
 answers 0 'a known crash' '^known, in' "${known[@]}" sh test.sh drains once
 answers 0 'a known crash: accepts an unhandled SIGTERM' '^known, in' "${known[@]}" sh test.sh dies once
-answers 1 'a known crash: does not hide a bug of the shutdown' 'is stopped with its stop signal' "${known[@]}" sh test.sh drops once
+exits 1 'a known crash: does not hide a bug of the shutdown' "${known[@]}" -finds "$work/finds.json" sh test.sh drops once
+json_has 'a known crash: the new find has a stop' '(.known | not) and any(.faults[]; startswith("stop:"))' "$work/finds.json"
 
 jump='{kind: "clock-jump", node: "web", at: "300ms", by: "10s"}'
 idle_crash='{kind: "crash", node: "web", at: "50ms", downtime: "1ms"}'

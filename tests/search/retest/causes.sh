@@ -11,6 +11,12 @@ pin_find() { # NAME COMMAND ARGUMENT...
 	capture simrun pin -f "$(sed -n 's/^ *reproduce: .* replay //p' "$out_file" | tail -n 1)" pin.json
 }
 
+# A retest fails because of a run that has the pinned cause, but another symptom.
+has_same_cause() { # NAME ARGUMENT...
+	exits 1 "$1" "${retest[@]}" "${@:2}"
+	json_has "$1: its run counts" '.verdict == "fail" and .same_failure == false and .only_listed == false' "$json"
+}
+
 # ---- races ----
 
 cat >shop.c <<'END'
@@ -39,9 +45,9 @@ answers 1 'it counts in another line, with another assertion' 'fails? with the s
 says 'the race is shown' 'meanwhile writes stock in work \(shop.c:7\)'
 says 'its runs count as failed' " $(jq -s 'map(select(.verdict == "fail" and (.only_listed | not))) | length' "$json") failed in"
 answers 1 'JSON has its run directory' 'expected == stock' simrun replay "$(jq -r '.run_folder // empty' "$json")"
-answers 1 'also under -for, and with two jobs' 'with the same cause' "${retest[@]}" -j 2 -runs 80 -for 10m moved.json
+has_same_cause 'also under -for, and with two jobs' -j 2 -runs 80 -for 10m moved.json
 jq 'del(.causes[].details)' moved.json >old.json
-answers 1 'also for a pin without details' 'with the same cause' "${retest[@]}" old.json
+has_same_cause 'also for a pin without details' old.json
 edit '/unistd/d; s/stock++;/orders++; __sync_fetch_and_add(\&stock, 1);/; s/expected == stock/expected == orders/'
 answers 2 'a race of another variable in the pinned line is another failure' 'in another way \(unclear\)' "${retest[@]}" moved.json
 

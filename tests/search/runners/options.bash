@@ -7,7 +7,7 @@ ignored() { # NAME OPTIONS
 }
 
 refuses() { # OPTION COMMAND...
-	answers 125 "$2: $1 is refused" "option $1, because" simrun flaky -list "${@:2}"
+	answers 125 "$2: $1 is refused" "^simrun: .* $1\\>" simrun flaky -list "${@:2}"
 }
 
 node_file() { # NAME LINE...

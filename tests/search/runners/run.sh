@@ -234,7 +234,7 @@ part_cargo() {
 part_maven() {
 	have_maven maven || return
 	cp -r "$top/tests/search/flaky/projects/maven/." . && use_maven_repository || return
-	answers 125 'maven: an option that runs no test is refused by name' 'option -DskipTests, because it runs no test' simrun flaky mvn test -DskipTests
+	answers 125 'maven: an option that runs no test is refused by name' '^simrun: .* -DskipTests' simrun flaky mvn test -DskipTests
 	echo 'public class SuiteTest { @org.junit.Test public void a() throws Exception { new java.io.File("ran").createNewFile(); } }' \
 		>src/test/java/SuiteTest.java
 	sed -i 's|surefire-plugin</artifactId>|&<configuration><jvm>/usr/bin/java</jvm><forkCount>0</forkCount></configuration>|' pom.xml

@@ -49,7 +49,8 @@ for i in 1 2 3 4 5 6; do sleep 10; done
 END
 crashes db
 exits 1 'a history is wrong early' simrun -q -seed 2 "${faults[@]}" sh history.sh
-answers 1 'its shrink' '(cause|fault):  db ' ./watched shrink -runs 8 seed-2
+exits 1 'its shrink' ./watched shrink -runs 8 seed-2
+json_has 'keeps the crash' '.faults | any(.kind == "crash" and .node == "db")' .simrun/seed-2.shrunk/plan.json
 equal 'has two whole failing runs' "$(long_failures)" 2
 holds 'and some short ones' "$(runs '.passed | not') > 2"
 

@@ -138,7 +138,8 @@ if have 'a retry' python3; then
 	lose=lost-message:on=driver,data=put
 	exits 1 'a harmless fault shifts the count of another' simrun -q -seed 2 -sched fifo -fault $lose,when=1 -fault $lose,when=3 \
 		sh -c 'SIMRUN_NODE=db python3 -S retry.py server & python3 -S retry.py'
-	answers 1 'and is removed' 'fails with 1 of its' simrun shrink -v -runs 8 seed-2
-	says 'the other has the new count' 'starts: lost-message:.*,when=2$'
+	exits 1 'its shrink' simrun shrink -runs 8 seed-2
+	json_has 'removes it, and the other has the new count' '.faults | map([.kind, .when]) == [["lost-message", "2"]]' \
+		.simrun/seed-2.shrunk/plan.json
 fi
 done_testing

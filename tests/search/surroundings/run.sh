@@ -30,7 +30,7 @@ END
 SIMRUN_NODE=web sh -c 'printf "no \033settings\n" >&2; exit 3' &
 sleep 1; echo 'still waiting' >&2
 END
-	answers 1 'a node dies during set-up' '^simrun: node web exited with status 3' simrun -faults none sh dead.sh
+	reports_json 1 'a node dies during set-up' '.stayed_down == "web" and (.group | endswith(" 3"))' simrun -faults none sh dead.sh
 	equal 'its escaped line comes at once' "$(grep -B1 'still waiting' "$out_file" | head -n 1)" '  > no \x1bsettings'
 	capture "${hunt[@]}" -runs 4 sh dead.sh
 	equal 'a hunt shows it once' "$(grep -c '^simrun: node web' "$out_file")" 1

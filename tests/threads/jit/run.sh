@@ -32,7 +32,7 @@ workers() {
 	have Node.js node || return 0
 	answers 1 'Node.js: hunt finds the race' '^reproduce: ' "${hunt[@]}" -until-fail -runs 200 node "$here/counter.js"
 	answers 1 'Node.js: the find replays' '^FAIL' simrun replay "$(sed -n 's/^reproduce: .* replay //p' ../out | head -n 1)"
-	answers 0 'Node.js: the correct twin passes 8 runs' "$(all_pass 8)" "${hunt[@]}" -runs 8 node "$here/counter.js" fixed
+	passes_runs 8 'Node.js: the correct twin passes 8 runs' "${hunt[@]}" -runs 8 node "$here/counter.js" fixed
 }
 
 compilers() {

@@ -66,7 +66,7 @@ searches() {
 	replays_alike 1 'it replays' "$dir"
 	capture simrun pin -o counter.pin.json "$dir"
 	exits 1 'its pin fails' simrun retest -j 1 counter.pin.json
-	answers 0 'a hunt with one CPU passes' "$(all_pass 30)" simrun hunt -q -j 1 -cpus 1 -runs 30 ./counter
+	passes_runs 30 'a hunt with one CPU passes' simrun hunt -q -j 1 -cpus 1 -runs 30 ./counter
 	succeeds 'so does -preempt' simrun -q -j 1 -cpus 1 -preempt default -seeds 1-10 ./counter
 
 	exits 1 '-switch auto finds it' simrun -q -j 1 -switch auto -until-fail -seeds 1-50 ./counter

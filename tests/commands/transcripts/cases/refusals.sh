@@ -13,3 +13,18 @@ for variable in SIMRUN_AGE=old SIMRUN_VALUE_SIZE=1M; do
 	piped simrun -q -trace off -faults none -env "$variable" simrun workload kv -targets tcp://db:7001
 done
 piped simrun -q -trace off -faults none sh -c 'SIMRUN_MAY_EXIT=yes SIMRUN_NODE=db sh -c "sleep 0.5; exit 3" & wait'
+
+# Options that do not apply, and a configuration whose secret is missing.
+piped simrun shrink -j 2 seed-1
+piped simrun pack -all upload -private
+# shellcheck disable=SC2016 # simrun expands it
+echo '{"workload": {"name": "w", "cmd": "true", "env": {"A": "${SIMRUN_ENV:WORD}"}}}' >secret.json
+unset WORD
+piped simrun -c secret.json
+
+# Options of test runners. These runners are never executed.
+mkdir bin
+for runner in mvn pytest; do script "bin/$runner" </dev/null; done
+PATH=$PWD/bin:$PATH
+piped simrun flaky -list pytest --setup-only
+piped simrun flaky -list mvn test -DskipTests

@@ -11,5 +11,6 @@ for _ in 1 2 3; do
 	read -r -t 2 reply </dev/tcp/127.0.0.1/8000 && [[ $reply = *200* ]] || simrun fail 'a request failed'
 done
 END
-mask '/^hint: /!d'
+mask '/^ *hint: /!d'
 for node in web db; do piped simrun -fault "crash:node=$node,at=1500ms,downtime=5s" bash test.sh; done
+piped simrun hunt -j 1 -runs 2 -shrink 0 -faults none -fault crash:node=web,at=1500ms,downtime=5s bash test.sh

@@ -10,3 +10,5 @@ piped simrun pin seed-1 pin.json
 rm .simrun/seed-1/secrets.json
 piped simrun pin seed-1 pin.json
 for command in pack shrink why retest; do piped simrun "$command" seed-1; done
+mask 's/[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9]{2}:[0-9]{2}/DATE/'
+piped simrun runs seed-1
