@@ -73,6 +73,12 @@ retries() {
 	exits 1 'a failure within 30 attempts' \
 		./hunt './till 999 | grep -qE " ([12]?[0-9]|30)$"' -faults lost-message,lasts=retries -finds "$work/finds.json"
 	json_has 'shrinking finds how many retries matter' '.faults | any(contains("lasts=retries,times=30,"))' "$work/finds.json"
+	exits 1 'a failure that needs only the second of two lost requests' \
+		simrun -dependency db -fault lost-message:data=POST,lasts=retries,times=2 \
+		sh -c "$start; ./till 1; ./till 9 | grep -q 'attempt 1$'"
+	exits 1 'is shrunk' simrun shrink seed-1
+	json_has 'to that one loss' '.faults == [.faults[0]] and .faults[0].when == "2" and (.faults[0] | has("lasts") | not)' \
+		.simrun/seed-1.shrunk/plan.json
 	answers 2 "a fault at the test's own check names the exemption" 'add -faults exempt=driver' \
 		./hunt "$worker './till 999; sleep 999' & sleep 9; ./till 1 'GET /till'" -faults lost-message
 }
