@@ -11,7 +11,7 @@ declare -A needs=([replicated]=python3 [embedded]=python3 [redis]=redis-server [
 # The fault that shows each planted bug. A lost reply stops a worker between its two steps.
 power=power:spec=all,policy=all-lost,at=2s
 declare -A faults=([replicated]=$power [embedded]=$power
-	[redis]='lost-message:on=worker,data=sadd,which=reply' [postgres]='lost-message:on=worker,data=INSERT 0 [1-9]')
+	[redis]='lost-message:on=worker,data=sadd,which=reply' [postgres]='lost-message:on=worker,data=UPDATE jobs,which=reply,when=2')
 
 # Writes a template as this user into a new directory, enters that, and sets $test to the script that init names.
 write_template() { # USER TEMPLATE
@@ -26,8 +26,16 @@ plant_bug() { # TEMPLATE
 	replicated) sed -i '/os.fsync(file.fileno())/d' example_server.py ;;
 	embedded) sed -i 's/= EXTRA/= OFF/' server.py ;;
 	redis) sed -i "s/redis eval .*/redis sadd done \$job; redis incr total/" worker.sh ;;
-	postgres) sed -i "s/WITH taken AS (UPDATE.*/INSERT INTO counted SELECT id FROM jobs WHERE NOT done' -c '/
-		s/INSERT INTO counted SELECT id FROM taken/UPDATE jobs SET done = true/" worker.sh ;;
+	postgres)
+		cat >worker.sh <<-'END'
+			#!/bin/sh -e
+			while :; do
+				jobs=$(timeout 5 psql -XAqtc 'UPDATE jobs SET done = true WHERE NOT done RETURNING id')
+				for job in $jobs; do timeout 5 psql -XAqtc "INSERT INTO counted VALUES ($job)"; done
+				sleep 2
+			done
+		END
+		;;
 	esac
 }
 
@@ -40,6 +48,7 @@ for template in replicated embedded redis postgres; do
 		faulty=(as "${users[-1]}" simrun -fault "${faults[$template]}" "$test")
 		succeeds "$template: it passes with the fault" "${faulty[@]}"
 		plant_bug "$template"
+		succeeds "$template: a planted bug does not show without faults" as "${users[-1]}" simrun -faults none "$test"
 		if [ -e worker.sh ]; then
 			answers 1 "$template: a lost reply shows a planted bug" 'a job was not counted exactly once' "${faulty[@]}"
 		else

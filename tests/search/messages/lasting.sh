@@ -75,7 +75,7 @@ retries() {
 	json_has 'shrinking finds how many retries matter' '.faults | any(contains("lasts=retries,times=30,"))' "$work/finds.json"
 	exits 1 'a failure that needs only the second of two lost requests' \
 		simrun -dependency db -fault lost-message:data=POST,lasts=retries,times=2 \
-		sh -c "$start; ./till 1; ./till 9 | grep -q 'attempt 1$'"
+		sh -c "$start; ./till 1; ./till 9 | grep -q 'attempt 1$' || simrun fail retried"
 	exits 1 'is shrunk' simrun shrink seed-1
 	json_has 'to that one loss' '.faults == [.faults[0]] and .faults[0].when == "2" and (.faults[0] | has("lasts") | not)' \
 		.simrun/seed-1.shrunk/plan.json
