@@ -57,8 +57,8 @@ succeeds() { # NAME COMMAND...
 
 # Passes if grep ends with STATUS, and FILE is not empty.
 expect_grep() { # STATUS GREP_OPTION NAME PATTERN [FILE]
-	local file=${5:-$out_file} found
-	found=$(grep -a "$2" -- "$4" "$file" 2>&1 | tr -d '\0' && exit "${PIPESTATUS[0]}")
+	local file=${5:-$out_file} found=
+	[[ -f $file && ! -s $file ]] || found=$(grep -a "$2" -- "$4" "$file" 2>&1 | tr -d '\0' && exit "${PIPESTATUS[0]}")
 	if [ $? = "$1" ] && [ -s "$file" ]; then
 		ok "$3"
 	elif [ "$1" = 0 ]; then

@@ -39,7 +39,8 @@ not_ok() { # NAME [WHY]
 	tap_failed=$((tap_failed + 1))
 	tap_names+=$1$'\n'
 	echo "not ok $tap_n - $1"
-	if [ $# -gt 1 ]; then printf '%s\n' "$2"; else cat; fi | sed 's/^/# /'
+	local lines
+	if [ $# -gt 1 ]; then mapfile -t lines <<<"$2" && printf '# %s\n' "${lines[@]}"; else sed 's/^/# /'; fi
 	tap_took
 }
 
@@ -54,7 +55,7 @@ show() { # FILE...
 	local file
 	for file; do
 		[ $# = 1 ] || echo "$file:"
-		if [ -s "$file" ]; then tail -n 40 "$file" | tr -d '\0' | cut -c 1-400; fi | grep -a . || echo "$file is empty or missing"
+		[ -s "$file" ] && tail -n 40 "$file" | tr -d '\0' | cut -c 1-400 | grep -a . || echo "$file is empty or missing"
 	done
 }
 
