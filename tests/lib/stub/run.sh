@@ -4,7 +4,7 @@
 #
 #   run.sh [TIER[/SUITE]...]   default: the tiers check and check-long
 #
-# The output of each suite is in build/stub/TIER/SUITE.log.
+# The output of each suite is in build/stub/TIER/SUITE.log, and its wall-clock, user and system seconds in SUITE.time.
 set -u
 # shellcheck source=tests/lib/command.sh
 . "$(dirname "$0")/../command.sh"
@@ -28,7 +28,10 @@ is_allowed() { # TIER/SUITE RESULT
 
 # The limit is for a suite that hangs. With the stub, most take less than a second.
 run_suite() { # TIER/SUITE COMMAND
-	SIMRUN=$work/simrun SKIP_NATIVE=1 LOAD_NICE=19 timeout -k 5 "${STUB_LIMIT:-180}" bash -c "$2" >"$logs/$1.log" 2>&1 </dev/null
+	local TIMEFORMAT='%R %U %S'
+	{
+		time SIMRUN=$work/simrun SKIP_NATIVE=1 LOAD_NICE=19 timeout -k 5 "${STUB_LIMIT:-180}" bash -c "$2" >"$logs/$1.log" 2>&1 </dev/null
+	} 2>"$logs/$1.time"
 	local status=$? result why=
 	[[ $status != 124 && $status != 137 ]] || why+=$'it hangs\n'
 	[[ $status != 12[67] ]] || why+=$'it cannot be executed\n'
