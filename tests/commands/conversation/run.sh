@@ -11,7 +11,8 @@ out_file=$work/out
 
 replays() {
 	exits 1 'a late reply' simrun "${late[@]}" sh -c "$server $shop pay"
-	empty 'an ordinary run records no conversation' "$(find .simrun -name conversation.jsonl)"
+	empty 'an ordinary run records no conversation' \
+		"$(ls .simrun/seed-1/result.json 2>&1 >/dev/null; find .simrun -name conversation.jsonl)"
 	answers 1 'the recorder keeps the hash, also with -pcap' '^the same run as recorded' \
 		simrun replay -messages all -pcap "$work/pcap" -json "$work/json" seed-1
 	says 'the capture still has its packets' 'POST /pay' "$work/pcap/shop.pcap"
@@ -33,7 +34,7 @@ replays() {
 }
 
 finds() {
-	local runs
+	local runs lines
 	for runs in 8 0; do
 		exits 1 "a hunt with -shrink $runs" simrun hunt -j 1 -runs 2 -shrink "$runs" -faults none \
 			-fault pause:node=shop,output=payment,for=3s sh -c "$server $shop pay"
@@ -43,7 +44,8 @@ finds() {
 			"$(sed -n 's/^reproduce: .* replay //p' "$out_file")/conversation.jsonl")" shop
 		silent 'which the find omits, because the server has answered' 'shop waits for'
 		silent 'but no line like those of the run without faults' 'shop \| payment'
-		holds 'and is short' "$(sed -n '/^failure 1/,/^reproduce/p' "$out_file" | wc -l) <= 40"
+		lines=$(sed -n '/^failure 1/,/^reproduce/p' "$out_file" | wc -l)
+		holds 'and is short' "$lines > 0 && $lines <= 40"
 	done
 
 	answers 1 "a find has the failed node's hung thread" '^    driver waits for .* in ask \(shop.py:' \

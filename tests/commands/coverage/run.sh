@@ -81,7 +81,9 @@ passing_hunt() {
 	equal 'the verdict comes last' "$(tail -n 1 "$out_file" | cut -d '(' -f 1)" 'PASS  0 failures in 12 runs '
 	says 'the lines are counted' '^explored: [1-9][0-9]* of [1-9][0-9]* source lines ran$'
 	silent 'programs without lines are not named' 'no line coverage'
-	holds 'it has twelve rows at most' "$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l) <= 12"
+	local rows
+	rows=$(grep -Ev '^(simrun|progress): ' "$out_file" | fold -w 80 | wc -l)
+	holds 'it has twelve rows at most' "$rows > 0 && $rows <= 12"
 	mkdir 'my pins'
 	exits 0 'a hunt without coverage' simrun hunt -fault-counts -runs 2 -coverage off -known 'my pins' -max-stall 5ms -j 1 ./test.sh
 	says 'the next command keeps the known finds and the limits' "^next: simrun hunt .*-known 'my pins' -max-stall 5ms -j 1 "

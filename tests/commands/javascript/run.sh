@@ -96,7 +96,7 @@ a_hanging_find() {
 		simrun hunt -j 1 -seed 1 -runs 2 -shrink 0 -faults none -fault crash:node=db,at=1s,downtime=1ms sh -c \
 		'SIMRUN_NODE=db sh -c "echo >>starts; sleep 2" & sleep 5; wc -l <starts | grep -qx 1 || exec node --no-memory-reducer stuck.js'
 	answers 0 "the hunt's own run has stacks" 'FutexEmulation|futex' jq .details .simrun/hunt-1-2/result.json
-	silent 'but has not read the heap' 'stuck.js:1'
+	json_has 'but has not read the heap' '.details | values | tojson | contains("stuck.js:1") | not' .simrun/hunt-1-2/result.json
 }
 
 special_waits() {

@@ -23,7 +23,7 @@ script() { # SERVER [TARGETS]
 }
 
 keys_of() { # OPERATIONS
-	jq -sc "map(select(.type == \"invoke\")) | $1 | map(.key) | unique" "$history"
+	jq -sc "map(select(.type == \"invoke\")) | $1 | map(.key) | unique | select(length > 0)" "$history"
 }
 
 part_kv() {

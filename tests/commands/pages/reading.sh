@@ -21,7 +21,7 @@ END
 	answers 1 'the heading of a violation has the key, the server and the values' "^failure 1 of 1, in 1 run: $stale$" \
 		"${hunt[@]}" -finds finds.json -fault=crash:node=db,at={3,5,7,9}00ms,downtime=1ms ./load.sh
 	says 'the debugger gets the server' "^  debug:  simrun replay -gdb db $dir$"
-	holds 'few of the messages are shown' "$(grep -c ' -> ' "$out_file") <= 14"
+	holds 'few of the messages are shown' "$(grep -c '^failure 1 ' "$out_file") > 0 && $(grep -c ' -> ' "$out_file") <= 14"
 	says "the run's page has the same heading" "\"example\":\"$stale\"" $dir/report.html
 	equal 'it marks those operations, and the run fails at their end' \
 		"$(jq -c '.symptoms[0].example.operations as $o | [($o | map(.id)) - .violation.operations, $o[-1].return_ns == .violation.at_ns]' $dir/result.json)" '[[],true]'

@@ -14,9 +14,16 @@ leaky_project() { # NAME
 	EOF
 }
 
-no_secret_in() { # NAME PATH...
-	empty "$1" "$(grep -rao '.\{0,30\}madeup.' "${@:2}" 2>&1)"
+# Passes if each PATH has some text, and none of it matches the basic regular expression PATTERN.
+no_match_in() { # NAME PATTERN PATH...
+	local path
+	empty "$1" "$(
+		for path in "${@:3}"; do grep -rqsa . "$path" || echo "$path is empty or missing"; done
+		grep -rao ".\{0,30\}$2" "${@:3}" 2>&1
+	)"
 }
+
+no_secret_in() { no_match_in "$1" madeup. "${@:2}"; } # NAME PATH...
 
 well_formed() { # NAME JSON XML
 	clean "$1" "$(jq empty "$2" 2>&1 && python3 -c 'import sys, xml.dom.minidom as m; m.parse(sys.argv[1])' "$3" 2>&1)"
@@ -48,7 +55,7 @@ test_reports() {
 	no_secret_in 'it shows no secret' "$out_file"
 	simrun export -html -o page seed-1 >/dev/null && simrun export -perfetto -o - seed-1 >trace
 	says 'an exported page' "$masked" page
-	clean 'an exported trace is valid' "$(jq empty trace 2>&1)"
+	json_has 'an exported trace is valid' '.traceEvents | length > 0' trace
 	no_secret_in 'neither has a secret' page trace
 	answers 0 'pin names the values of files' 'retest takes PASSWORD' simrun pin seed-1 a.json
 	silent 'and leaves them out' madeup a.json
@@ -120,12 +127,12 @@ test_escapes() {
 	cp "$out_file" out/log
 	simrun pin hunt-1-1 out/pin >/dev/null && simrun pack -o a.tar.zst hunt-1-1 >/dev/null && zstd -qd -o out/tar a.tar.zst
 	says 'the pin has the failure' SIMRUN_ENV out/pin
-	empty 'no report has a token' "$(grep -rao '.\{0,30\}madeup8' out)"
+	no_match_in 'no report has a token' madeup8 out
 	no_secret_in 'nor an ordinary value after its label' out/{log,summary,json,xml,html,html.runs}
 	well_formed 'the reports are well-formed' out/json out/xml
 	A_TOKEN='måd"eup9Kq' capture simrun -env A_TOKEN -json json -junit xml -html html \
 		bash -c 'printf "%q\n" "$A_TOKEN"; simrun fail "$(printf "\377 %s" "$A_TOKEN")"'
-	empty 'a value in text that is not UTF-8, or that a program has quoted' "$(grep -rao '.\{0,30\}eup9' json xml html html.runs)"
+	no_match_in 'a value in text that is not UTF-8, or that a program has quoted' eup9 json xml html html.runs
 }
 
 test_constants() {
@@ -155,15 +162,17 @@ test_shards() {
 	no_secret_in 'its reports have no secret' merged "$out_file"
 }
 
+mcp_is_done() { [ -e server_ended ] || grep -q '"id":2' answers; }
+
 mcp_call() { # TOOL ARGUMENTS
 	{
 		echo '{"jsonrpc": "2.0", "id": 1, "method": "initialize", "params": {"protocolVersion": "2024-11-05"}}'
 		echo "{\"jsonrpc\": \"2.0\", \"id\": 2, \"method\": \"tools/call\", \"params\": {\"name\": \"$1\", \"arguments\": $2}}"
 	} >request
 	: >answers
+	rm -f server_ended
 	# The server cancels its calls when its input ends.
-	# shellcheck disable=SC2094
-	{ cat request && await $$ grep -q '"id":2' answers; } | simrun mcp >>answers
+	{ cat request && await $$ mcp_is_done; } | { simrun mcp >>answers; : >server_ended; }
 	cp answers "$out_file"
 	says "$1: the result is masked" '\*{9}'
 	no_secret_in "$1: it has no secret" "$out_file"
@@ -185,7 +194,8 @@ test_pytest() {
 		'    password = open("vault.yaml").read().split()[1]' '    print(password)' '    raise OSError("refused " + password)' >test_a.py
 	PYTHONPATH=$top/sdk/python/src answers 1 'the plug-in shows the failure' 'refused \*{20}' \
 		pytest -p simrun.pytest_plugin -p no:cacheprovider --junitxml=xml test_a.py
-	no_secret_in 'its reports have no secret' xml "$out_file"
+	clean 'its reports have the masked failure, and no secret' \
+		"$(out_file=xml said 'refused \*{20}'; grep -ao '.\{0,30\}madeup.' xml "$out_file")"
 }
 
 test_modes() {

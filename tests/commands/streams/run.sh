@@ -120,7 +120,7 @@ part_clients() {
 		json_has "$name: while its request is open" "$never_appears and .operations.unknown > 0" .simrun/seed-1/result.json
 		with_client 0 "$name: one that exits instead is replaced" exits "$name"
 		with_client 0 "$name: a late one passes" late "$name" -for 5s -min-ops 2 -within 60s
-		equal "$name: and is kept" "$(jq -s 'map(select(.type == "info")) | length' "$history")" 0
+		equal "$name: and is kept" "$(jq -sc 'map(.type) | [any(. == "ok"), any(. == "info")]' "$history")" '[true,false]'
 		with_client 1 "$name: a client that gets nothing new fails" deaf "$name"
 		with_client 1 "$name: so does one that only renews its connections" renews "$name"
 		json_has "$name: although another client reads everything" "$never_appears" .simrun/seed-1/result.json

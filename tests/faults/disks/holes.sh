@@ -5,7 +5,7 @@ set -u
 . "$(dirname "$0")/../../lib/command.sh"
 
 page_faults() { awk '{ print $11 }' /proc/$$/stat; } # of all children so far
-truncates() { # SIZE; sets $cost
+truncates() { # SIZE; sets $cost, which is 0 if the run did not restore the file
 	cat >db.sh <<-END
 		if [ -e log ]; then
 			echo "restored \$(head -c 5 log) \$(tail -c +2097153 log | head -c 6)"
@@ -19,11 +19,12 @@ truncates() { # SIZE; sets $cost
 	answers 0 "$1: a power loss undoes it" 'restored first second' simrun -v -seed 1 -disk posix \
 		-fault power:node=db,at=1s,downtime=1ms,policy=all-lost sh -c 'SIMRUN_NODE=db sh db.sh & sleep 2'
 	cost=$(($(page_faults) - cost))
+	grep -q 'restored first second' "$out_file" || cost=0
 	says "$1: it had succeeded" 'removed$'
 }
 
 truncates 3M
 small=$cost
 truncates 400M
-holds 'its hole of 100,000 pages is not read' "$cost < $small + 20000"
+holds 'its hole of 100,000 pages is not read' "$cost > 0 && $cost < $small + 20000"
 done_testing

@@ -105,7 +105,8 @@ answers 0 'its archive has their content' '^one two$' simrun replay removed.tar.
 for writes in 65536 65537; do
 	capture simrun -disk posix -accept idle-fault -fault power:node=db,at=100h \
 		sh -c "SIMRUN_NODE=db dd if=/dev/zero of=log ibs=$writes obs=1 count=1"
-	equal "$writes unsynced writes: warnings" "$(grep -c '^warning: .*/log has too many unsynced changes' out)" $((writes - 65536))
+	equal "$writes unsynced writes: warnings" \
+		"$([ -s out ] && grep -c '^warning: .*/log has too many unsynced changes' out)" $((writes - 65536))
 done
 
 done_testing

@@ -52,7 +52,7 @@ triggers() {
 		simrun -v -fault 'lost-message:text=^POST /charges,which=reply' sh -c "$script"
 	says 'and it is lost' 'status 000'
 	replays_alike 2 'the run replays with a recorder and a capture' .simrun/seed-1 -messages all -pcap "$work/pcap"
-	clean 'the capture stays encrypted' "$(test -s "$work/pcap/api.pcap" && ! grep -al charges "$work"/pcap/*)"
+	clean 'the capture stays encrypted' "$(test -s "$work/pcap/api.pcap" || show "$work/pcap/api.pcap"; grep -al charges "$work"/pcap/*)"
 	have 'error replies' nginx || return
 	refuses 'TLS 1.3 before its tickets' "$nginx" "$curl --http1.1 $url" 503 1
 	refuses 'TLS 1.2' "$nginx" "$curl --http1.1 --tls-max 1.2 $url" 429 1
@@ -94,7 +94,7 @@ secrets() {
 	equal 'TLS changes no text' "$(<textstls)" "$(<texts)"
 	out_file=textstls clean 'each protocol is read' "$(said 'GET /a, Authorization:\*' 'AUTH \*' 'GET /b, authorization:\*' \
 		'Password \*' 'Login app' 'SET PASSWORD \*' shop/orders 2>&1)"
-	empty 'no file has a password' "$(grep -rl hunter2 .simrun/seed-1 "$out_file")"
+	empty 'no file has a password' "$(grep -rl hunter2 .simrun/seed-1 "$out_file" 2>&1)"
 }
 
 hunts() {

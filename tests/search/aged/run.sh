@@ -173,7 +173,7 @@ part_shrink() {
 	equal 'to the size that it needs' "$(age_of .simrun/seed-1.shrunk)" SIMRUN_VALUE_SIZE=250000
 	exits 1 'a run with needless idle time' "${calm[@]}" -env BUG=cuts -env SIMRUN_FILL=20 -env SIMRUN_AGE=25h ./test.sh kv
 	exits 1 'is shrunk as well' simrun shrink .simrun/seed-1
-	equal 'to one without that' "$(age_of .simrun/seed-1.shrunk | grep -c SIMRUN_AGE)" 0
+	json_has 'to one without that' '.environment | any(test("^SIMRUN_AGE=[^0]")) | not' .simrun/seed-1.shrunk/run.json
 	exits 1 'a run that needs its fill' simrun -env BUG=forgets -env SEGMENT=3000 -env SIMRUN_FILL=200 \
 		-fault 'crash:node=db,event=setup_complete,lag=1s,downtime=10ms' ./test.sh list-append -rate 5 -min-ops 2
 	exits 1 'its shrink' simrun shrink seed-1

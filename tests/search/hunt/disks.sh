@@ -81,7 +81,8 @@ as_by_default kept-posix kept
 rm -rf .simrun
 succeeds 'a default hunt extends them' "${hunt[@]}" -seed 2 -runs 14 -keep -corpus kept sh logs.sh
 says 'it has read them' '^corpus .*: [1-9][0-9]* records? read'
-equal 'and uses no posix' "$(disks | grep -c posix)" 0
+disks | grep . >"$work/disks"
+silent 'and uses no posix' posix "$work/disks"
 
 # ---- shrinking ----
 exits 1 'a failure on btrfs needs only a crash' simrun -seed 1 -disk btrfs -fault power:node=db,at=1s,policy=none-lost \

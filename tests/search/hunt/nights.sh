@@ -22,7 +22,7 @@ project() { # NAME
 }
 seed() { sed -n 's/^simrun: this search has seed \([0-9]*\).*/\1/p' "$@"; }
 failed() { jq -r "select(.verdict == \"fail\") | $1" "$runs" | head -n 1; }
-failures() { find .simrun/corpus -name 'failure-*' | wc -l; }
+failures() { [ -d .simrun/corpus ] && find .simrun/corpus -name 'failure-*' | wc -l; }
 total() { sed -n 's/^total since the programs last changed: //p' "$out_file"; }
 
 seeds_and_failures() {
@@ -30,7 +30,7 @@ seeds_and_failures() {
 	project failures
 	exits 1 '-seed' "${hunt[@]}" -seed 1 -for 1h -until-fail "${mail[@]}"
 	exits 1 '-runs' "${hunt[@]}" -runs 20 -until-fail "${mail[@]}"
-	empty 'neither keeps a corpus' "$(find .simrun -name corpus)"
+	empty 'neither keeps a corpus' "$(find .simrun -name corpus 2>&1)"
 	exits 1 'a first hunt' "${hunt[@]}" -for 1h -until-fail "${mail[@]}"
 	equal 'it has seed 1' "$(seed "$out_file")" 1
 	hash=$(failed .determinism_hash)
@@ -108,7 +108,7 @@ values_and_secrets() {
 	project values
 	exits 1 'a failure that needs another value' "${night[@]}" -runs 100 -until-fail "${varied[@]}"
 	exits 1 'it is the first that the next hunt tries' "${night[@]}" -runs 2 "${varied[@]}"
-	empty 'the corpus has no secret' "$(grep -rl "$secret" .simrun/corpus)"
+	empty 'the corpus has no secret' "$(grep -rl "$secret" .simrun/corpus 2>&1)"
 }
 
 totals() {
@@ -141,7 +141,7 @@ totals() {
 	kill $!
 	wait $!
 	says 'an edit during a hunt is named' '^warning: settings.sh changed during the hunt'
-	empty 'and there is no total' "$(total)"
+	silent 'and there is no total' '^total since the programs last changed: '
 }
 
 # The counts of one hunt, which must grow with each night. An edit then resets them.

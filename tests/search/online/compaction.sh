@@ -37,7 +37,7 @@ with_pairs() { # SETTINGS MODE
 
 # ---- one run ----
 with_pairs kinds=power+disk-error+disk-full+fsync-error,only=error,pairs=30,count=90 correct
-equal 'the correct server survives the errors' $? 0
+equal 'the correct server survives the errors' "$? $(jq -r .verdict .simrun/seed-1/result.json)" '0 pass'
 chosen=$(hash_line)
 equal 'only=error reaches the recovery' "$(fired | grep -c -m 1 '^disk-error \(openat\|pread64\) snapshot$')" 1
 capture simrun -seed 1 -disk ext4 -plan .simrun/seed-1/plan.json bash test.sh correct

@@ -66,7 +66,7 @@ with_pairs() {
 	capture simrun -seed 1 -keep -disk posix -fault "crash-points:event=setup_complete,evict=restart,$1" bash test.sh segments correct
 }
 with_pairs kinds=crash+power+stop+disk-error+disk-full+fsync-error,pairs=30,count=60
-equal 'the correct server survives pairs of all kinds' $? 0
+equal 'the correct server survives pairs of all kinds' "$? $(jq -r .verdict .simrun/seed-1/result.json)" '0 pass'
 chosen=$(hash_line)
 capture simrun -seed 1 -disk posix -plan .simrun/seed-1/plan.json bash test.sh segments correct
 equal 'its plan gives the same run' "$(hash_line)" "$chosen"

@@ -13,7 +13,7 @@ rm -f ends
 SIMRUN_DEBUG_ENDS=\$PWD/ends exec "$simrun-debug" "\$@"
 END
 chmod +x watched
-runs() { jq -s "map(select(${1:-true})) | length" ends; }
+runs() { [ -s ends ] && jq -s "map(select(${1:-true})) | length" ends; } # prints nothing if no run has ended
 long_failures() { runs '.virtual_ns > 30e9 and (.passed | not)'; }
 find_dir() { sed -n 's/^reproduce: .* replay //p' "$out_file" | tail -n 1; }
 stored_faults() { jq '.faults | map(select(.kind != "reseed")) | length' "$1/plan.json"; }
@@ -128,7 +128,7 @@ SIMRUN_DEBUG_ENDS=$PWD/ends ordered_simrun=$simrun-debug \
 	ordered_hunt 'a costly failure, and then a cheap one' "${two_bugs[@]}" -html "$work/two.html" sh two.sh
 jq -sc '.[map(.run) | rindex(1):][]' ends >last && mv last ends # those of the hunt that has both
 equal 'the search goes on before the first is explained' "$(jq -sc 'map(.run)[:3]' ends)" '[1,2,3]'
-equal 'the cheap one is explained first' "$(jq -s '.[3:6] | all(.syscalls < 12000)' ends)" true
+equal 'the cheap one is explained first' "$(jq -s '.[3:6] | length == 3 and all(.syscalls < 12000)' ends)" true
 equal 'both are explained in the end' "$(jq -sc 'map(.shrunk)' "$work/finds.json")" '[true,true]'
 says 'the page says how the cost was divided' '% of the cost went to searching and [0-9]+% to explaining' "$work/two.html"
 

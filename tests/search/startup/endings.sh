@@ -19,7 +19,7 @@ echo '{"faults_after_setup": true}' >simrun.json
 echo '{"faults_after_setup": true, "forbid_output": ["broken"]}' >forbid.json
 json=$work/runs.json
 hunt=(simrun hunt -j 1 -runs 10 -shrink 0 -faults crash:downtime=1ms -json "$json")
-skipped() { jq -s 'map(select(.skipped_shutdown)) | length' "$json"; }
+skipped() { [ -s "$json" ] && jq -s 'map(select(.skipped_shutdown)) | length' "$json"; }
 hashes() { jq -r .determinism_hash "$json"; }
 
 succeeds 'a hunt' "${hunt[@]}" -fault-counts -check -c simrun.json sh test.sh : :
@@ -30,6 +30,7 @@ succeeds 'no snapshots' "${hunt[@]}" -snapshots off -c simrun.json sh test.sh : 
 equal 'no snapshots: the same runs' "$(hashes)" "$with_snapshots"
 
 is_whole() { # NAME ARGUMENTS...
+	rm -f "$json"
 	succeeds "$1" "${hunt[@]}" "${@:2}"
 	equal "$1: every run is whole" "$(skipped)" 0
 }

@@ -86,7 +86,7 @@ END
 	exposed=$(sed -n 's/^  faults during start-up, except in \([0-9]*\) run.*/\1/p' "$out_file")
 	holds 'similar events: a few runs test start-up' "${exposed:-0} >= 1 && ${exposed:-0} <= 3"
 	holds 'similar events: trigger no fault in start-up in the others' \
-		"$(jq -s 'map(select(any(.faults[].first_ns // empty; . <= 1e9))) | length' .simrun/hunt-*/plan.json) <= ${exposed:-0}"
+		"$(jq -s 'map(select(any(.faults[].first_ns // empty; . <= 1e9))) | length' .simrun/hunt-*/plan.json) <= ${exposed:--1}"
 }
 
 # No thread is runnable while simrun ends the killed process, but the clock does not jump to the next timer.

@@ -16,7 +16,8 @@ requests -fault reseed:at=1s,seed=2 >reseeded
 equal 'a reseed keeps the earlier operations' "$(head -n 10 reseeded)" "$(head -n 10 usual)"
 exits 1 'and changes the later ones' cmp <(head -n 35 usual) <(head -n 35 reseeded)
 holds 'other-load multiplies the rate' "$(requests -fault other-load:at=0s,times=10 | wc -l) > 6 * $(wc -l <usual)"
-holds 'within -ops' "$(requests -ops 60 -fault other-load:at=0s,times=10 | wc -l) < 75"
+count=$(requests -ops 60 -fault other-load:at=0s,times=10 | wc -l)
+holds 'within -ops' "$count > 0 && $count < 75"
 holds 'and changes the mix' "$(requests -fault other-load:at=0s,writes=5 | grep -c write) * 2 < $(grep -c write usual)"
 
 # ---- a slow disk ----
@@ -69,7 +70,7 @@ END
 entries() { # JQ_CONDITION OPTION...: the entries of a hunt's plans
 	rm -rf .simrun
 	capture simrun hunt -fault-counts -c simrun.json -runs 24 -keep -keep-inputs off "${@:2}"
-	cat .simrun/hunt-*/plan.json >plans
+	cat .simrun/hunt-*/plan.json >plans || return
 	jq -s "[.[].faults[] | select($1)] | length" plans
 }
 is_last='.event == "faults_end"'

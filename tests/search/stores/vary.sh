@@ -51,7 +51,8 @@ many=(-vary 'A=1,2,3' -vary 'B=1,2,3' -vary 'C=1,2,3' -vary 'D=1,2,3' -vary 'E=1
 slow='dd if=/dev/zero of=/dev/null count=3000; exec ./store.sh'
 capture "${hunt[@]}" -runs 24 -json on.json "${many[@]}" sh -c "$slow"
 silent 'a short hunt tries every value' '^values not tested'
-holds 'in few start-ups' "$(jq -c .vary on.json | sort -u | wc -l) <= 4"
+startups=$(jq -c .vary on.json | sort -u | wc -l)
+holds 'in few start-ups' "$startups > 0 && $startups <= 4"
 
 # ---- sweeps ----
 capture simrun -seeds 1-20 -json sweep.json "${many[@]}" true
