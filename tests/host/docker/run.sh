@@ -38,7 +38,7 @@ add_image() (
 	for name in sh cat sleep true; do ln -s busybox "image/bin/$name"; done
 	archive=$(ldconfig -p | awk '/libarchive.so.13 .*x86-64/ { print $NF; exit }')
 	# The image has no ld.so.cache, so it needs the libraries of the default folders.
-	{ echo "$archive" && printf '%s\n' "$simrun" "$archive" | xargs -n 1 ld.so --inhibit-cache --list | grep -oP '/\S+(?= \()'; } |
+	{ echo "$archive" && printf '%s\n' "$simrun" "$archive" | xargs -n 1 ld.so --inhibit-cache --list | grep -oP '(?<!\S)/\S+'; } |
 		sort -u | xargs cp -L --parents -t image
 	tar -c --owner 0 --group 0 -f with/image.tar -C image .
 	cp image/bin/simrun with/
