@@ -44,8 +44,26 @@ static void list_preemptions(json_t *j, const char *member, const json_t *lines)
 }
 
 /*
- * Adds "places", which releases up to 0.4.0 did not store. A key cannot be split into them, because they may have
- * blanks. The key of a missing sync lists those rules of the remedy that real file systems need too.
+ * Appends each FILE:LINE in the key of a race. A file's name may have blanks, so only a line's number ends a place. A
+ * side that has only a function cannot be told from the name of the next file, and then matches nothing.
+ */
+static void split_race_key(const char *key, struct strvec *places)
+{
+	const char *start = text_after(key, "race ");
+
+	for (const char *colon = start; colon && (colon = strchr(colon, ':')); colon++) {
+		const char *end = colon + 1 + strspn(colon + 1, "0123456789");
+
+		if (end == colon + 1 || (*end && *end != ' '))
+			continue;
+		strvec_addf(places, "%.*s", (int)(end - start), start);
+		start = end + 1;
+	}
+}
+
+/*
+ * Adds "places", which releases up to 0.4.0 did not store. Those of a race come from its details, or in a pin, which
+ * has none, from its key. The key of a missing sync lists those rules of the remedy that real file systems need too.
  */
 static void add_places(json_t *cause)
 {
@@ -54,7 +72,10 @@ static void add_places(json_t *cause)
 	char *key = xasprintf("%s ", json_text_at(cause, "key"));
 	json_t *places = json_array();
 
-	cause_place_race(&race);
+	if (race.details)
+		cause_place_race(&race);
+	else
+		split_race_key(json_text_at(cause, "key"), &race.places);
 	for (size_t i = 0; i < race.places.n; i++)
 		json_array_append_new(places, json_bytes(race.places.v[i], strlen(race.places.v[i])));
 	for (size_t i = 0; i < json_array_size(rules); i++) {

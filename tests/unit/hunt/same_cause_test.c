@@ -29,6 +29,7 @@
 #define UNKNOWN "{}"
 #define OLD_RACE(key, parked, other)                                                                                   \
 	.cause = "{'kind':'race','key':'race " key "','details':{'parked':" parked ",'other':" other "}}"
+#define OLD_PINNED_RACE(key) .cause = "{'kind':'race','key':'race " key "'}"
 #define RACE(places) .cause = "{'kind':'race','key':'race','places':[" places "]}"
 #define PROVED_RACE(places, range)                                                                                     \
 	.cause = "{'kind':'race','key':'race','places':[" places "],'proved':true,'remedy':{'no_switch':['" range "']}}"
@@ -119,6 +120,8 @@ static const struct row {
 	{"other lines", {RACE("'a.c:1','a.c:2'")}, {RACE("'a.c:11','a.c:22'")}, "..=..."},
 	{"two races with one known side", {RACE("'a.c:9'")}, {RACE("'a.c:15'")}, "..=..."},
 	{"a file with a blank", {RACE("'my test.c:5'")}, {RACE("'my test.c:10'")}, "..=..."},
+	{"an old pin has only a key", {OLD_PINNED_RACE("a.c:1 my test.c:5")}, {RACE("'my test.c:5'")}, "======"},
+	{"and that has whole places", {OLD_PINNED_RACE("my test.c:5")}, {RACE("'test.c:5'")}, "..=..."},
 	{"two C++ functions",
 	 {RACE("'Stock::add(int, char const*)'")},
 	 {RACE("'Orders::add(int, char const*)'")},
