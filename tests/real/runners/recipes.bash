@@ -22,6 +22,7 @@ recipe() { # NAME PROJECT DIRECTORY FAILURE PREPARATION RECIPE
 	shell "$5"$'\n'"export RUNS=3; ${commands//-runs 100/-runs 3}"
 	equal "$name: a correct test passes a hunt" "$status" 0
 	touch flaky
+	[ "$2" != maven ] || commands=${commands//-runs 100/-runs 100 -shrink 0} # shrinking would start Maven for minutes
 	shell "$commands"
 	equal "$name: the hunt finds a flaky test" "$((status != 0)) $(count '^[ #]*reproduce: ')" '1 1'
 	cd "$3" || exit 1
