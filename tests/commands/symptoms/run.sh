@@ -54,7 +54,7 @@ part_python() {
 	echo '{}["state"]' >raises.py
 	printf 'import sys, traceback\ntry:\n    1 / 0\nexcept Exception:\n    traceback.print_exc()\n    print("giving up", file=sys.stderr)\n    sys.exit(1)\n' >handles.py
 	printf 'import signal, time\nsignal.signal(15, lambda *_: 1 / 0)\ntime.sleep(60)\n' >stops.py
-	printf 'import socket\ns = socket.create_server(("", 80))\n1 / 0\n' >serves.py
+	printf 'import socket\ns = socket.create_server(("", 8080))\n1 / 0\n' >serves.py
 	node fail "$python -S raises.py 2>/dev/null"
 	failed_with 'an uncaught exception is a crash' "db: KeyError: 'state' in <module> \(raises.py:1\)"
 	node fail "$python -S handles.py"
