@@ -24,7 +24,7 @@ CONTROLS = f"--family controls --seed {SEEDS[0]} --runs 60 --cap 3600"
 # In the order of their measurement. A set whose name begins with "reserved" has only such rows.
 SETS = {
     "tuning pool": f"--family pool --cap {SHORT_SECONDS}",
-    "reserved pool": "--family pool --reserved --cap 90",
+    "reserved pool": f"--family pool --reserved --cap {SHORT_SECONDS}",
     "fixed versions": f"{CONTROLS} --rows '{FIXED}'",
     "safe settings": f"{CONTROLS} --rows '{SAFE}'",
     "libraries without a mutant": f"{CONTROLS} --rows unmutated$",

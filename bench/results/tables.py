@@ -6,7 +6,7 @@ from statistics import median
 
 from bench.jobs.measure import jobs_table
 from bench.measuring import CannotMeasure, Json, machine
-from bench.results.searches import SHORT_SECONDS, UNMETERED, Search
+from bench.results.searches import UNMETERED, Search
 from bench.results.speed import LOOPS
 from bench.scoreboard.libraries import ALL_LABELS
 from bench.scoreboard.parts import Share, add_up
@@ -34,9 +34,9 @@ def scores_of(searches: list[Search], cap: float = 0) -> Column:
     return {(name, search.seed): score for search in searches for name, score in search.scores(cap).items()}
 
 
-def only_with_posix(searches: list[Search], cap: float = 0) -> int:
+def only_with_posix(searches: list[Search]) -> int:
     """Returns how many of the explained bugs no real file system shows."""
-    return sum(s.scores(cap)[name].is_good for s in searches for name in s.row.posix_bugs if name in s.row.bug_names)
+    return sum(s.scores()[name].is_good for s in searches for name in s.row.posix_bugs if name in s.row.bug_names)
 
 
 def totals(scores: Column) -> list[int]:
@@ -62,19 +62,17 @@ def cost_and_time(sets: Sets) -> str:
     return markdown(["Set", "Searches", "Seconds of cost", "CPU seconds", "CPU time / cost"], lines)
 
 
-def libraries(readings: list[tuple[str, list[Search], float]]) -> str:
-    """A reading is a title, its searches, and the cost at which they are read; 0 is their end."""
+def libraries(sets: Sets) -> str:
     kinds = ALL_LABELS[1:]
     lines: Lines = []
-    for title, searches, seconds in readings:
-        cap = seconds or searches[0].row.cap
+    for title, searches in sets.items():
+        cap = searches[0].row.cap
         for seed, own in by_seed(searches).items():
             labels = [label for s in own if s.row.library for label in s.row.library.labels(s.cost, cap)]
-            lines.append([title, f"{cap:g}", seed, *totals(scores_of(own, cap))])
             # Nobody may study a reserved bug, so it is not known which of them need posix.
-            lines[-1].append("" if own[0].row.reserved else only_with_posix(own, cap))
-            lines[-1] += [len(labels), *map(labels.count, kinds)]
-    heading = ["Stores", "Seconds each", "Seed", "Bugs", "Shown", "Explained", "Of those, only with posix", "Finds"]
+            posix = "" if own[0].row.reserved else only_with_posix(own)
+            lines.append([title, seed, *totals(scores_of(own)), posix, len(labels), *map(labels.count, kinds)])
+    heading = ["Stores", "Seed", "Bugs", "Shown", "Explained", "Of those, only with posix", "Finds"]
     return markdown([*heading, *(kind.capitalize() for kind in kinds)], lines)
 
 
@@ -209,9 +207,9 @@ def all_tables(version: str, sets: Sets, speed: Json) -> dict[str, str]:
     return speed_tables(version, speed) | {
         "measurement": measurement(version, sets, speed),
         "cost": cost_and_time(sets),
-        "pool": libraries([("reserved", reserved, SHORT_SECONDS), ("reserved", reserved, 0), ("tuning", tuning, 0)]),
+        "pool": libraries({"reserved": reserved, "tuning": tuning}),
         "last": last_bugs(sets["last"]),
-        "stores": libraries([("old releases", stores, 0)]) + misses(stores),
+        "stores": libraries({"old releases": stores}) + misses(stores),
         "applications": applications(sets["applications"]),
         "flaky": flaky(sets["reserved flaky"]),
         "controls": controls(sets),

@@ -246,8 +246,8 @@ def libraries():
     searches = [Search(row, 1, "hunt", cost, {"tour": Share(0, 30, 2)}, 0)]
     totals = [tables.totals(tables.scores_of(searches, cap)) for cap in (30, 45, 60)]
     yield "failing and explaining count apart", totals, [[2, 0, 0], [2, 1, 0], [2, 1, 1]]
-    lines = tables.libraries([("db", searches, 30)]).splitlines()[2:]
-    yield "an early reading lacks later finds", lines, ["| db | 30 | 1 | 2 |" + " 0 |" * 9]
+    lines = tables.libraries({"db": searches}).splitlines()[2:]
+    yield "a line of the table has the totals", lines, ["| db | 1 | 2 | 1 | 1 | 0 | 1 |" + " 0 |" * 5]
     yield "the misses are named", tables.misses(searches), "\nMissed with every seed: `mended`.\n"
     empty = Search(row, 2, "hunt", Cost(30, 60), {}, 0)
     yield "a bug that one seed finds is no miss", tables.misses([*searches, empty]), tables.misses(searches)
