@@ -59,12 +59,14 @@ load_images() { # SET...
 	python3 "$top/tests/network/compose/example_images.py" "$work/images.tar" "$@" && docker load -q -i "$work/images.tar"
 }
 
-# Writes an image with only these files of the host and their libraries.
+# Writes an image with only these files of the host and their libraries. The image has no ld.so.cache, so those must come
+# from the default folders.
 import_programs() { # IMAGE PATH...
-	local root
+	local root file
 	root=$(mktemp -d "$work/root-XXXXXX")
 	chmod 755 "$root" && mkdir -m 1777 "$root/tmp" "$root/bin" && cp "${@:2}" "$root/bin/" &&
-		ldd "${@:2}" | grep -oE '/[^ ]+ \(' | cut -d' ' -f1 | sort -u | xargs cp -L --parents -t "$root" &&
+		for file in "${@:2}"; do ld.so --inhibit-cache --list "$file" 2>/dev/null || :; done |
+		grep -oP '(?<!\S)/\S+' | sort -u | xargs cp -L --parents -t "$root" &&
 		tar -C "$root" -c . | docker import - "$1"
 }
 
