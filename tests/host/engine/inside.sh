@@ -168,7 +168,9 @@ test_container() {
 	exits 0 'and pinned' "${inside[@]}" simrun pin "$find" lost-order.pin.json
 	answers 1 'the pin fails' 'an order is lost' "${retest[@]}" -until-fail
 	sed -i 's/ACKNOWLEDGE: early/ACKNOWLEDGE: late/' compose.yaml
-	answers 0 'it passes once the Compose file has the fix' 'differs from the stored run in: worker.env.ACKNOWLEDGE' "${retest[@]}"
+	# The pin is not shrunk. One of its crashes waits for the second acknowledgement, which the fix moves behind the faults.
+	answers 0 'it passes once the Compose file has the fix' 'differs from the stored run in: worker.env.ACKNOWLEDGE' \
+		"${retest[@]}" -accept idle-pin
 	mv find.tar.zst "$ENGINE_FILES/" # run.sh replays it
 }
 
@@ -182,8 +184,8 @@ test_dockerfile() {
 	# shellcheck disable=SC2016 # the inner shell expands it
 	exits 0 'packaging/Dockerfile builds' \
 		sh -c 'docker build --network host --build-arg BASE=base -f packaging/Dockerfile -t simrun - <"$0"' "$work/source.tar"
-	answers 0 "that image's doctor passes" '^OK ' docker run --rm --network none simrun
-	succeeds 'it runs a test' docker run --rm --network none simrun simrun -faults none -check sleep 5
+	answers 0 "that image's doctor passes" '^OK ' docker run --pull never --rm --network none simrun
+	succeeds 'it runs a test' docker run --pull never --rm --network none simrun simrun -faults none -check sleep 5
 }
 
 isolate >"$out_file" 2>&1

@@ -54,7 +54,8 @@ make_base() { # DIRECTORY
 	echo 'deb [trusted=yes] http://127.0.0.1:8000/ ./' >"$work/base/etc/apt/sources.list"
 	tar -C "$work/base" -cf "$1/base.tar" .
 	mkdir -p "$1/repository/partial"
-	mapfile -t wanted < <("$top/tools/install-deps.sh" -list build)
+	# The list lacks the compiler if this host has one, but the base image has none.
+	mapfile -t wanted < <("$top/tools/install-deps.sh" -list build && echo clang-22)
 	apt-get install -qq -y --download-only --no-install-recommends -o Dir::State::status="$work/base/var/lib/dpkg/status" \
 		-o Dir::Cache::archives="$1/repository" -o Dir::Cache::pkgcache= -o Debug::NoLocking=1 "${wanted[@]}"
 	(cd "$1/repository" && dpkg-scanpackages . >Packages)
