@@ -39,8 +39,8 @@ not_ok() { # NAME [WHY]
 	tap_failed=$((tap_failed + 1))
 	tap_names+=$1$'\n'
 	echo "not ok $tap_n - $1"
-	local lines
-	if [ $# -gt 1 ]; then mapfile -t lines <<<"$2" && printf '# %s\n' "${lines[@]}"; else sed 's/^/# /'; fi
+	local tap_detail
+	if [ $# -gt 1 ]; then mapfile -t tap_detail <<<"$2" && printf '# %s\n' "${tap_detail[@]}"; else sed 's/^/# /'; fi
 	tap_took
 }
 
