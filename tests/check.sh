@@ -84,7 +84,7 @@ skip_is_allowed() { # SUITE LINE
 
 # Counts the results in the log of a suite that has ended. A suite must also exit with 0 and keep to its plan.
 report() { # SUITE STATUS
-	local log=$logs/$1.log p f s=0 plan line problem='' notes='' times='' is_whole=1
+	local log=$logs/$1.log p f s=0 plan line unlisted problem='' notes='' times='' is_whole=1
 	p=$(grep -aE '^ok ' "$log" | grep -avc '# SKIP')
 	f=$(grep -acE '^not ok ' "$log")
 	plan=$(sed -nE 's/^1\.\.([0-9]+).*/\1/p' "$log" | tail -n 1)
@@ -98,7 +98,9 @@ report() { # SUITE STATUS
 		problem='ran no test'
 	fi
 	while IFS= read -r line; do
-		if skip_is_allowed "$1" "$line" || { is_whole='' && [ -z "${FAIL_ON_SKIP-}" ]; }; then
+		unlisted=
+		skip_is_allowed "$1" "$line" || unlisted=1 is_whole=
+		if [[ -z $unlisted || -z ${FAIL_ON_SKIP-} ]]; then
 			s=$((s + 1)) notes+="# skipped: $line"$'\n'
 		else
 			f=$((f + 1)) notes+="not ok - $1: skipped, and not in tests/allowed-skips.tsv: $line"$'\n'

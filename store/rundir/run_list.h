@@ -36,7 +36,10 @@ void run_list_clear(struct run_list *list);
  * no run. The path stays valid. Returns NULL with *e if there is none.
  */
 const char *run_list_newest(struct err *e);
-/* Returns 0 if a run directory could be added to .simrun, or -1 with *e. A search would otherwise lose its find. */
+/*
+ * Checks that the user may write to .simrun, or may create it if it is missing. Returns 0, or -1 with *e. A hunt calls
+ * this before its first run, so that it does not search and then fail to store a find.
+ */
 int run_list_check_writable(struct err *e);
 /* Removes a run directory, whole or not at all. Returns 0, or -1 with *e. */
 int run_list_remove(const struct listed_run *run, struct err *e);
