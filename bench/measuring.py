@@ -301,7 +301,6 @@ class Cost:
     supervisor_seconds: float = 0  # of the runs that count
     syscalls: int = 0  # of those; only the debug build gives this and the next
     generators: dict[str, list[str]] = field(default_factory=dict)  # by the number of a failed run; its lead first
-    later_seconds: float = 0  # for shrinking a library's finds after the search
     report: str = ""  # what simrun printed
     reported: list[Json] = field(default_factory=list)  # the lines of a hunt's -finds that are new and stored
     first_seconds: float = 0  # the CPU time of the first run

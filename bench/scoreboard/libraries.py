@@ -204,4 +204,3 @@ def collect_finds(search: Bug, cost: Cost, simrun: Path, is_hunt: bool, spare_se
             | {"run": number, "failed": failed, "explained": explained, "shrunk": is_shrunk, "directory": str(kept)}
             | {"pin": "" if pinned.returncode else (work / "pin.json").read_text(), "repeated": {}}
         )
-    cost.later_seconds = spent
