@@ -12,7 +12,6 @@ from bench.scoreboard.parts import Parts, Share
 from bench.scoreboard.rows import Row
 from bench.scoreboard.scores import Score, score_bug
 
-SHORT_SECONDS = 45
 # No search with these seeds has filled a pool, selected a mutant or guided the design of the search.
 SEEDS = (101, 102, 103)
 FIXED = "|".join(f"{bug.name}-fixed" for bug in read_bugs())
@@ -23,19 +22,19 @@ CONTROLS = f"--family controls --seed {SEEDS[0]} --runs 60 --cap 3600"
 
 # In the order of their measurement. A set whose name begins with "reserved" has only such rows.
 SETS = {
-    "tuning pool": f"--family pool --cap {SHORT_SECONDS}",
-    "reserved pool": f"--family pool --reserved --cap {SHORT_SECONDS}",
+    "tuning pool": "--family pool --cap 20",
+    "reserved pool": "--family pool --reserved --cap 30",
     "fixed versions": f"{CONTROLS} --rows '{FIXED}'",
     "safe settings": f"{CONTROLS} --rows '{SAFE}'",
     "libraries without a mutant": f"{CONTROLS} --rows unmutated$",
     "stores without a planted bug": f"{CONTROLS} --rows correct$",
-    "last": f"--reserved --rows '{LAST}'",
-    "stores": f"--family stores --cap {SHORT_SECONDS}",
-    "applications": "--family applications --runs 1000 --cap 20",
+    "last": f"--reserved --cap 30 --rows '{LAST}'",
+    "stores": "--family stores --cap 20",
+    "applications": "--family applications --runs 1000 --cap 10",
     "reserved flaky": "--family flaky --reserved --cap 15 --beside loops",
     "mutants": "--family mutants --reserved --unexplained --beside dense",
     # For the generators. Under -vary, their log numbers the runs of each combination of values apart.
-    "usual values": "--family pool --usual --cap 20 --rows 'kyotocabinet|nebari|unqlite'",
+    "usual values": "--family pool --usual --cap 10 --rows 'kyotocabinet|nebari|unqlite'",
     "races": "--family races --cap 2 --unexplained",
     "workloads": f"{CONTROLS} --rows workload$",
 }
@@ -57,11 +56,11 @@ class Search:
         """Returns the CPU time of the search, without that of shrinking a library's finds afterwards."""
         return self.cost.cpu_seconds or self.cost.seconds
 
-    def scores(self, cap: float = 0) -> dict[str, Score]:
-        """By bug. A lower cap gives what the search had shown by then."""
-        library, cap = self.row.library, cap or self.row.cap
+    def scores(self) -> dict[str, Score]:
+        """Returns the score of each bug of the row."""
+        library = self.row.library
         costs = {name: library.cost_of(name, self.cost) if library else self.cost for name in self.row.bug_names}
-        return {name: score_bug(cost, cap) for name, cost in costs.items()}
+        return {name: score_bug(cost, self.row.cap) for name, cost in costs.items()}
 
 
 class SearchSet:

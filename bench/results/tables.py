@@ -30,8 +30,8 @@ def by_seed(searches: list[Search]) -> dict[int, list[Search]]:
     return {seed: [s for s in searches if s.seed == seed] for seed in sorted({search.seed for search in searches})}
 
 
-def scores_of(searches: list[Search], cap: float = 0) -> Column:
-    return {(name, search.seed): score for search in searches for name, score in search.scores(cap).items()}
+def scores_of(searches: list[Search]) -> Column:
+    return {(name, search.seed): score for search in searches for name, score in search.scores().items()}
 
 
 def only_with_posix(searches: list[Search]) -> int:
@@ -87,11 +87,8 @@ def misses(searches: list[Search]) -> str:
 
 
 def applications(searches: list[Search]) -> str:
-    caps = (5, 10, searches[0].row.cap)
-    lines: Lines = [
-        [seed, len(own), *(totals(scores_of(own, cap))[2] for cap in caps)] for seed, own in by_seed(searches).items()
-    ]
-    return markdown(["Seed", "Bugs", *(f"Explained in {cap:g} s" for cap in caps)], lines) + misses(searches)
+    lines: Lines = [[seed, *totals(scores_of(own))] for seed, own in by_seed(searches).items()]
+    return markdown(["Seed", "Bugs", "Shown", "Explained"], lines) + misses(searches)
 
 
 def flaky(searches: list[Search]) -> str:

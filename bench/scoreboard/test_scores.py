@@ -6,6 +6,7 @@ import math
 import subprocess
 import sys
 import tempfile
+from dataclasses import replace
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[2]))
@@ -244,7 +245,8 @@ def libraries():
     cost = Cost(30, 60, finds=[find("lost", run=9, failed=40, explained=50)], generators={"9": ["tour", "load"]})
     row = Row("db", "pool", Cause(""), None, cap=60, library=library)
     searches = [Search(row, 1, "hunt", cost, {"tour": Share(0, 30, 2)}, 0)]
-    totals = [tables.totals(tables.scores_of(searches, cap)) for cap in (30, 45, 60)]
+    capped = [replace(searches[0], row=replace(row, cap=cap)) for cap in (30, 45, 60)]
+    totals = [tables.totals(tables.scores_of([search])) for search in capped]
     yield "failing and explaining count apart", totals, [[2, 0, 0], [2, 1, 0], [2, 1, 1]]
     lines = tables.libraries({"db": searches}).splitlines()[2:]
     yield "a line of the table has the totals", lines, ["| db | 1 | 2 | 1 | 1 | 0 | 1 |" + " 0 |" * 5]
