@@ -28,7 +28,9 @@ SETS = {
     "safe settings": f"{CONTROLS} --rows '{SAFE}'",
     "libraries without a mutant": f"{CONTROLS} --rows unmutated$",
     "stores without a planted bug": f"{CONTROLS} --rows correct$",
-    "last": f"--reserved --cap 30 --rows '{LAST}'",
+    "tuning last": f"--cap 20 --rows '{LAST}'",
+    # With this file system, the same searches can be compared with those of 0.8.0 and 0.9.0.
+    "reserved last": f"--reserved --cap 20 --disk posix --rows '{LAST}'",
     "stores": "--family stores --cap 20",
     "applications": "--family applications --runs 1000 --cap 10",
     "reserved flaky": "--family flaky --reserved --cap 15 --beside loops",

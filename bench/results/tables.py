@@ -205,7 +205,7 @@ def all_tables(version: str, sets: Sets, speed: Json) -> dict[str, str]:
         "measurement": measurement(version, sets, speed),
         "cost": cost_and_time(sets),
         "pool": libraries({"reserved": reserved, "tuning": tuning}),
-        "last": last_bugs(sets["last"]),
+        "last": last_bugs(sets["reserved last"] + sets["tuning last"]),
         "stores": libraries({"old releases": stores}) + misses(stores),
         "applications": applications(sets["applications"]),
         "flaky": flaky(sets["reserved flaky"]),
