@@ -23,7 +23,7 @@ CONTROLS = f"--family controls --seed {SEEDS[0]} --runs 60 --cap 3600"
 # In the order of their measurement. A set whose name begins with "reserved" has only such rows.
 SETS = {
     "tuning pool": "--family pool --cap 20",
-    "reserved pool": "--family pool --reserved --cap 30",
+    "reserved pool": "--family pool --reserved --cap 20",
     "fixed versions": f"{CONTROLS} --rows '{FIXED}'",
     "safe settings": f"{CONTROLS} --rows '{SAFE}'",
     "libraries without a mutant": f"{CONTROLS} --rows unmutated$",
@@ -35,8 +35,6 @@ SETS = {
     "applications": "--family applications --runs 1000 --cap 10",
     "reserved flaky": "--family flaky --reserved --cap 15 --beside loops",
     "mutants": "--family mutants --reserved --unexplained --beside dense",
-    # For the generators. Under -vary, their log numbers the runs of each combination of values apart.
-    "usual values": "--family pool --usual --cap 10 --rows 'kyotocabinet|nebari|unqlite'",
     "races": "--family races --cap 2 --unexplained",
     "workloads": f"{CONTROLS} --rows workload$",
 }

@@ -199,7 +199,8 @@ def speed_tables(version: str, speed: Json) -> dict[str, str]:
 
 def all_tables(version: str, sets: Sets, speed: Json) -> dict[str, str]:
     reserved, tuning, stores = sets["reserved pool"], sets["tuning pool"], sets["stores"]
-    families = {"Stores": sets["usual values"]}
+    # Under -vary, the log numbers the runs of each combination of values apart, so the pool credits no generator.
+    families = {"Last bugs": sets["tuning last"]}
     families |= {name.title(): sets[name] for name in ("applications", "mutants", "races")}
     return speed_tables(version, speed) | {
         "measurement": measurement(version, sets, speed),
