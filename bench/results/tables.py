@@ -119,7 +119,7 @@ def controls(sets: Sets) -> str:
             runs = map(sum, zip(*((s.cost.runs, s.cost.passes, s.cost.excused) for s in searches), strict=True))
             lines.append([title, len(searches), searches[0].row.runs, *runs, listed(failed)])
     heading = ["Systems", "Hunts", "Runs each", "All runs", "Passed", "Excused"]
-    return markdown([*heading, "Hunts that failed"], lines)
+    return markdown([*heading, "Hunts that did not pass"], lines)
 
 
 def last_bugs(searches: list[Search]) -> str:
