@@ -12,6 +12,8 @@ declare -A needs=([replicated]=python3 [embedded]=python3 [redis]=redis-server [
 power=power:spec=all,policy=all-lost,at=2s
 declare -A faults=([replicated]=$power [embedded]=$power
 	[redis]='lost-message:on=worker,data=sadd,which=reply' [postgres]='lost-message:on=worker,data=UPDATE jobs,which=reply,when=2')
+# The class of the failure after the power loss. The replicas cannot read their emptied files, and SQLite loses commits.
+declare -A classes=([replicated]=liveness [embedded]=linearizability)
 
 # Writes a template as this user into a new directory, enters that, and sets $test to the script that init names.
 write_template() { # USER TEMPLATE
@@ -52,7 +54,9 @@ for template in replicated embedded redis postgres; do
 		if [ -e worker.sh ]; then
 			answers 1 "$template: a lost reply shows a planted bug" 'a job was not counted exactly once' "${faulty[@]}"
 		else
-			exits 1 "$template: a power loss shows a planted bug" "${faulty[@]}"
+			capture as "${users[-1]}" simrun -fault "${faults[$template]}" -json result.json "$test"
+			json_has "$template: a power loss shows a planted bug" \
+				".verdict == \"fail\" and .class == \"${classes[$template]}\"" result.json
 		fi
 		continue
 	fi
