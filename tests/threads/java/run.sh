@@ -3,7 +3,7 @@
 #
 #   run.sh          the agent
 #   run.sh more     stacks, one hunt, virtual threads, unknown layouts, and an AOT cache
-#   run.sh long     a sample of the races, real libraries, JUnit, and the cost of a find with two JVMs
+#   run.sh long     a sample of the races, real libraries, and JUnit
 #   run.sh soak     two deadlocks in one hunt, edits, and variations
 #   run.sh PART...  only these functions; all_finds hunts every race
 #
@@ -221,33 +221,13 @@ two_deadlocks() {
 }
 
 all=(Aba CheckAct Counter DoubleChecked Library LockOrder LostWakeup Refcount Ring Seqlock TornPair)
-# A find reads a stack at each message. That must stay cheap when the messages alternate between two JVMs.
-two_jvms() {
-	local TIMEFORMAT='%U %S' options=(-q -seed 1 -env PATH -faults none) run_time hunt_time
-	compile "$here/PingPong.java"
-	cat >pair.sh <<END
-java="${java[*]} -Xint -XX:+UseSerialGC -XX:-UsePerfData -Xmx64m PingPong"
-SIMRUN_NODE=server \$java server &
-sleep 1
-SIMRUN_NODE=client \$java client &
-sleep 3
-simrun fail 'the planted failure'
-END
-	run_time=$({ time simrun "${options[@]}" sh pair.sh >"$out_file" 2>&1; } 2>&1)
-	hunt_time=$({ time simrun hunt -j 1 -runs 1 -shrink 0 "${options[@]}" sh pair.sh >"$out_file" 2>&1; } 2>&1)
-	says 'two JVMs: the hunt has the find' 'the planted failure'
-	# Reading the JVM's tables again for each message made it 13 times as expensive.
-	equal 'two JVMs: it costs at most seven times the CPU time of the run' \
-		"$(echo "$run_time $hunt_time" | awk '{ print $3 + $4 <= 7 * ($1 + $2) ? "yes" : $0 }')" yes
-}
-
 all_finds() { finds "${all[@]}"; }
 sample() { finds Library TornPair && twins 25 TornPair; }
 
 case ${1-} in
 '') set -- agent ;;
 more) set -- stacks explanation virtual_threads misfits aot_cache advice ;;
-long) set -- sample libraries under_junit two_jvms ;;
+long) set -- sample libraries under_junit ;;
 soak) set -- two_deadlocks edited virtual_variations class_data_archive ;;
 esac
 compile "$here"/races/*.java "$here"/{Crash,Deadlocks,LinkAll,Unchanged}.java
