@@ -19,9 +19,9 @@ END
 
 # Prints the CPU seconds of a command of simrun, which must report the planted failure.
 measure() { # COMMAND OPTION...
-	local TIMEFORMAT='cpu %U %S'
-	{ time "$simrun" "$@" -q -seed 1 -env PATH -faults none sh pair.sh || true; } >out 2>&1
-	grep -q 'the planted failure' out || { cat out >&2 && exit 1; }
+	local TIMEFORMAT='cpu %U %S' status=0
+	{ time "$simrun" "$@" -q -seed 1 -env PATH -faults none sh pair.sh; } >out 2>&1 || status=$?
+	if [ "$status" != 1 ] || ! grep -q 'the planted failure' out; then cat out >&2 && exit 1; fi
 	awk '$1 == "cpu" { print $2 + $3 }' out
 }
 

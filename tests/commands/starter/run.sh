@@ -47,15 +47,15 @@ for template in replicated embedded redis postgres; do
 	if [ "${1-}" = soak ]; then
 		write_template "${users[-1]}" "$template"
 		succeeds "$template: a hunt passes" as "${users[-1]}" simrun hunt -seed 1 -runs "${RUNS:-6}" "$test"
-		faulty=(as "${users[-1]}" simrun -fault "${faults[$template]}" "$test")
+		faulty=(as "${users[-1]}" simrun -fault "${faults[$template]}" -json result.json "$test")
 		succeeds "$template: it passes with the fault" "${faulty[@]}"
 		plant_bug "$template"
 		succeeds "$template: a planted bug does not show without faults" as "${users[-1]}" simrun -faults none "$test"
 		if [ -e worker.sh ]; then
 			answers 1 "$template: a lost reply shows a planted bug" 'a job was not counted exactly once' "${faulty[@]}"
 		else
-			capture as "${users[-1]}" simrun -fault "${faults[$template]}" -json result.json "$test"
-			json_has "$template: a power loss shows a planted bug" \
+			exits 1 "$template: a power loss shows a planted bug" "${faulty[@]}"
+			json_has "$template: the failure is that of the bug" \
 				".verdict == \"fail\" and .class == \"${classes[$template]}\"" result.json
 		fi
 		continue
